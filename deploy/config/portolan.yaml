@@ -33,6 +33,8 @@ grpc:
   listen: 0.0.0.0:8444
 console:
   listen: 0.0.0.0:8445              # the web console, or off
+xds:
+  listen: "off"                     # for gRPC clients, without authentication; see docs/guides/service-meshes.md
 fairness:                           # each user's share of this node; see docs/reference/limits.md
   cpuPercent: 3                     # for costly requests while users compete; a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up

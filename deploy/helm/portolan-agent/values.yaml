@@ -15,7 +15,7 @@ pullSecrets: []
 controlNodes: []
 # The control cluster's certificate authority, in PEM.
 controlAuthority: ""
-# IP:PORT of the DNS servers for clusterset.local. Default: the control nodes.
+# IP:PORT of the DNS servers for clusterset.local. Default: the control nodes, and the standby resolver that `portolan join` adds.
 resolvers: []
 # true: `portolan join` leaves the cluster's CoreDNS to you.
 skipDns: false

@@ -43,7 +43,7 @@ restore: false
 # A restore needs true: certificates that were revoked after the backup work again, until you revoke them anew.
 acceptLostRevocations: false
 
-# One Service has all ports: 8443 (Kubernetes API), 8444 (gRPC), 8445 (console) and 1053 (DNS, over UDP and TCP).
+# One Service has all ports: 8443 (Kubernetes API), 8444 (gRPC), 8445 (console), 1053 (DNS, over UDP and TCP), and that of settings.xds.listen.
 service:
   # Members in other clusters need a LoadBalancer. It must pass TLS through, and keep the clients' source addresses.
   type: ClusterIP

@@ -103,3 +103,8 @@ spec:
     {{- end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
+
+{{/* The port of settings.xds.listen, or nothing. */}}
+{{- define "portolan.xdsPort" -}}
+{{- dig "xds" "listen" "" (.Values.settings | default dict) | toString | regexFind "[0-9]+$" -}}
+{{- end }}

@@ -11,7 +11,7 @@ spec:
     matchLabels: {{- include "portolan.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: 8443}, {port: 8444}, {port: 8445}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}]
+    - ports: [{port: 8443}, {port: 8444}, {port: 8445}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}{{ with include "portolan.xdsPort" . }}, {port: {{ . }}}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}

@@ -21,6 +21,9 @@ spec:
     - {name: api, port: 8443}
     - {name: grpc, port: 8444}
     - {name: console, port: 8445}
+    {{- with include "portolan.xdsPort" . }}
+    - {name: xds, port: {{ . }}}
+    {{- end }}
     - {name: dns, port: 1053, protocol: UDP}
     - {name: dns-tcp, port: 1053, protocol: TCP}
 ---

@@ -142,6 +142,7 @@ final class GuardedReconciler<K> {
         if (failing.contains(key)) {
             synchronized (this) {
                 if (failing.remove(key)) {
+                    skipped.forget(controller.subject().apply(key));
                     failures.remove(controller.name(), key, controller.subject().apply(key));
                 }
             }

@@ -115,6 +115,16 @@ class ControlChartIT {
     }
 
     @Test
+    void opensThePortOfXdsIfItIsSet() {
+        List<Document> objects = render(ETCD + "settings: {xds: {listen: '0.0.0.0:8446'}}");
+
+        assertThat(objects)
+                .filteredOn(object -> object.node().findValuesAsText("port").contains("8446"))
+                .map(Document::kind)
+                .containsExactlyInAnyOrder("Service", "NetworkPolicy");
+    }
+
+    @Test
     void userSettingsAddToTheChartsAndRestartThePods() {
         List<Document> objects =
                 render(

@@ -53,6 +53,8 @@ final class DiscoveryStream {
     private final GrpcServerResponse<DiscoveryRequest, DiscoveryResponse> responses;
     private final EndpointWatches endpoints;
     private final Predicate<ClusterName> isMember;
+    private final ClientBudget budget;
+    private final String address;
     private final Context eventLoop = Vertx.currentContext();
     private final Map<String, Set<String>> namesByType = new HashMap<>();
     private final Map<String, ResourceStore.Subscription> watches = new HashMap<>();
@@ -60,13 +62,16 @@ final class DiscoveryStream {
     private Optional<ClusterName> caller = Optional.empty();
     private long version;
 
-    private boolean hasRejected;
     private boolean isClosed;
 
     DiscoveryStream(
             GrpcServerResponse<DiscoveryRequest, DiscoveryResponse> responses,
             EndpointWatches endpoints,
-            Predicate<ClusterName> isMember) {
+            Predicate<ClusterName> isMember,
+            ClientBudget budget,
+            String address) {
+        this.budget = budget;
+        this.address = address;
         this.responses = responses;
         this.endpoints = endpoints;
         this.isMember = isMember;
@@ -99,10 +104,9 @@ final class DiscoveryStream {
         if (caller.isEmpty()) {
             throw new IllegalArgumentException(
                     "node.cluster of the xDS bootstrap must name the member in which the client"
-                        + " runs");
+                            + " runs");
         }
-        if (request.hasErrorDetail() && !hasRejected) {
-            hasRejected = true;
+        if (request.hasErrorDetail() && budget.mayLog()) {
             LOG.warn(
                     "event=xds-rejected member={} reason={}",
                     caller.get(),
@@ -118,13 +122,20 @@ final class DiscoveryStream {
             throw new IllegalArgumentException(
                     "one stream may watch at most " + MAX_NAMES + " targets");
         }
-        names.forEach(CallTarget::parse);
+        if (!budget.tryCharge(address, 1 + names.size())) {
+            end(
+                    GrpcStatus.RESOURCE_EXHAUSTED,
+                    "this address changes its targets too often; try again");
+            return;
+        }
+        // A malformed name does not exist, and must not end the stream of other targets.
+        Set<String> valid = Sets.filter(names, CallTarget::isValid);
         if (type.equals(ENDPOINTS)) {
-            watchEndpoints(names, caller.get());
+            watchEndpoints(valid, caller.get());
         } else {
             send(
                     new Subject(type, ""),
-                    names.stream()
+                    valid.stream()
                             .map(
                                     type.equals(LISTENERS)
                                             ? XdsResources::listener

@@ -34,6 +34,9 @@ final class XdsResources {
     private static final Comparator<MemberRoute> PREFERENCE =
             Comparator.comparing(MemberRoute::state).thenComparingLong(XdsResources::distanceOf);
 
+    /** Stands for no endpoints, because grpc-java keeps calling its last ones if it gets none. */
+    private static final HostPort NOWHERE = new HostPort("127.0.0.1", 0);
+
     private XdsResources() {}
 
     static Any listener(String name) {
@@ -87,22 +90,30 @@ final class XdsResources {
                                     .toList();
             if (!addresses.isEmpty()) {
                 priorities.add(route);
-                LocalityLbEndpoints.Builder locality =
-                        assignment
-                                .addEndpointsBuilder()
-                                .setPriority(priorities.size() - 1)
-                                .setLoadBalancingWeight(UInt32Value.of(route.readyEndpoints()));
-                locality.getLocalityBuilder().setSubZone(route.member().value());
-                addresses.forEach(address ->
-                        locality.addLbEndpointsBuilder()
-                                .getEndpointBuilder()
-                                .getAddressBuilder()
-                                .getSocketAddressBuilder()
-                                .setAddress(address.host())
-                                .setPortValue(address.port()));
+                assignment.addEndpoints(
+                        locality(route.member().value(), route.readyEndpoints(), addresses)
+                                .setPriority(priorities.size() - 1));
             }
         }
+        if (used.isEmpty()) {
+            assignment.addEndpoints(locality("no-endpoints", 1, List.of(NOWHERE)));
+        }
         return Any.pack(assignment.build());
+    }
+
+    private static LocalityLbEndpoints.Builder locality(
+            String name, int weight, List<HostPort> addresses) {
+        var locality =
+                LocalityLbEndpoints.newBuilder().setLoadBalancingWeight(UInt32Value.of(weight));
+        locality.getLocalityBuilder().setSubZone(name);
+        addresses.forEach(address ->
+                locality.addLbEndpointsBuilder()
+                        .getEndpointBuilder()
+                        .getAddressBuilder()
+                        .getSocketAddressBuilder()
+                        .setAddress(address.host())
+                        .setPortValue(address.port()));
+        return locality;
     }
 
     private static long distanceOf(MemberRoute route) {

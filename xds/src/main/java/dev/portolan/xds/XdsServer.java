@@ -25,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -59,6 +58,7 @@ public final class XdsServer implements AutoCloseable {
     public static XdsServer start(
             Vertx vertx, ServingEndpoint endpoint, ControllerRuntime.Ports ports) {
         var watches = new EndpointWatches();
+        var budget = new ClientBudget();
         Predicate<ClusterName> isMember =
                 name ->
                         ports.store()
@@ -70,7 +70,13 @@ public final class XdsServer implements AutoCloseable {
                         .callHandler(
                                 STREAM,
                                 call ->
-                                        new DiscoveryStream(call.response(), watches, isMember)
+                                        new DiscoveryStream(
+                                                        call.response(),
+                                                        watches,
+                                                        isMember,
+                                                        budget,
+                                                        ClientConnection.of(call.connection())
+                                                                .address())
                                                 .serve(call));
         var controller =
                 ControllerRuntime.start(
@@ -86,13 +92,9 @@ public final class XdsServer implements AutoCloseable {
                                                 .setMaxConcurrentStreams(
                                                         MAX_STREAMS_PER_CONNECTION)),
                         request -> {
-                            // Vert.x would inflate a compressed message without a limit.
-                            if (!Objects.requireNonNullElse(
-                                            request.getHeader("grpc-encoding"), "identity")
-                                    .equals("identity")) {
-                                var _ = request.response().setStatusCode(415).end();
-                                return;
-                            }
+                            // Vert.x would inflate a compressed message, and buffer one without an
+                            // encoding, both without a limit.
+                            request.headers().set("grpc-encoding", "identity");
                             ClientConnection connection = ClientConnection.of(request);
                             var _ = connection.beginRequest(UserIdentity.ANONYMOUS);
                             request.response().closeHandler(_ -> connection.endRequest());

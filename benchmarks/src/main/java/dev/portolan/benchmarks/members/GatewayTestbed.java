@@ -96,17 +96,12 @@ final class GatewayTestbed {
                     Json.tree(Map.of("metadata", Map.of("name", namespace))).toString());
         }
         member.join(daemon);
-        daemon.patch(
-                SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name(),
-                Json.tree(
-                                Map.of(
-                                        "spec",
-                                        Map.of(
-                                                "managedGateway",
-                                                new ManagedGateway(
-                                                        "haproxy",
-                                                        address + ":" + GatewayObjects.PORT))))
-                        .toString());
+        daemon.api()
+                .patchSpec(
+                        SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name(),
+                        "managedGateway",
+                        new ManagedGateway("haproxy", address + ":" + GatewayObjects.PORT),
+                        "add a gateway");
         var connection =
                 new MemberConnection(
                         new ClusterName(member.name()),

@@ -1,7 +1,5 @@
 package dev.portolan.benchmarks.members;
 
-import static org.awaitility.Awaitility.await;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Preconditions;

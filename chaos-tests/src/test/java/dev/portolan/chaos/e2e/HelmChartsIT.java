@@ -150,7 +150,13 @@ class HelmChartsIT {
     private void installAndJoin(HelmRelease release) throws IOException {
         release.install();
         release.awaitPods(3);
-        assertThat(release.portolan("join", "beta", memberAccess("beta")))
+        // Without a standby resolver, beta shows whether the chart's own DNS answers.
+        assertThat(
+                        release.portolan(
+                                "join",
+                                "beta",
+                                memberAccess("beta"),
+                                "--resolver=" + HelmRelease.ADDRESS))
                 .contains("clusterset.local resolves");
 
         Path values =

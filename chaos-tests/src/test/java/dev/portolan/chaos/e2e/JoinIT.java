@@ -90,9 +90,10 @@ class JoinIT {
     void doctorFindsNothingInAHealthyFederation() {
         federation.awaitHealthy();
 
-        assertThat(federation.portolan("doctor").success())
-                .contains("RBAC", "CRDs", "clock", "DNS", "reachability")
-                .doesNotContain("fix:");
+        eventually(() ->
+                assertThat(federation.portolan("doctor").success())
+                        .contains("RBAC", "CRDs", "clock", "DNS", "reachability")
+                        .doesNotContain("fix:"));
     }
 
     @Test

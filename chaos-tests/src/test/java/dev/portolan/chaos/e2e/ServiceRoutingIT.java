@@ -198,7 +198,7 @@ spec:
                 "no-dns",
                 "--image=busybox:1",
                 "--overrides={\"spec\": {\"dnsPolicy\": \"Default\","
-                    + " \"terminationGracePeriodSeconds\": 1}}",
+                        + " \"terminationGracePeriodSeconds\": 1}}",
                 "--",
                 "sleep",
                 "600");
@@ -299,8 +299,8 @@ spec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: cart, port: 707
                 beta,
                 "httproute/front",
                 "{parents: [{parentRef: {name: edge}, controllerName: example.org/any, conditions:"
-                    + " [{type: Accepted, status: 'True', reason: Accepted, message: '',"
-                    + " lastTransitionTime: '2026-01-01T00:00:00Z'}]}]}");
+                        + " [{type: Accepted, status: 'True', reason: Accepted, message: '',"
+                        + " lastTransitionTime: '2026-01-01T00:00:00Z'}]}]}");
         control.run(
                 "patch",
                 "globalname/front",

@@ -35,8 +35,8 @@ import java.util.stream.Gatherers;
         name = "doctor",
         description =
                 "Diagnoses member clusters: RBAC, CRDs, clock skew, DNS from a pod, and"
-                    + " reachability between members. With --from and --to, follows one call"
-                    + " instead. Exits with 1 if a check fails.")
+                        + " reachability between members. With --from and --to, follows one call"
+                        + " instead. Exits with 1 if a check fails.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
 
@@ -70,7 +70,7 @@ public final class DoctorCommand implements Callable<Integer> {
         if (caller.isPresent() != callee.isPresent() || (caller.isPresent() && name.isEmpty())) {
             throw new ClientException(
                     "a call needs the member, the pod and the service: portolan doctor NAME --from"
-                        + " [NAMESPACE/]POD --to SERVICE.NAMESPACE[:PORT]");
+                            + " [NAMESPACE/]POD --to SERVICE.NAMESPACE[:PORT]");
         }
         if (access.isGiven() && name.isEmpty()) {
             throw new ClientException(

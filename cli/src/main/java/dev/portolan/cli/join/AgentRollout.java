@@ -62,6 +62,13 @@ final class AgentRollout {
     }
 
     private static String explain(ClusterClient cluster, Document workload, String subject) {
+        if (workload.at("spec", "replicas").asInt(1) == 0) {
+            return subject
+                    + " is scaled to zero; run `kubectl -n portolan-system scale --replicas=1"
+                    + " deployment/"
+                    + workload.name()
+                    + "`";
+        }
         List<Document> pods =
                 cluster.connection()
                         .list(

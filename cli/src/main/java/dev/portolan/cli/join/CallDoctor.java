@@ -4,6 +4,7 @@ import dev.portolan.cli.client.ControlClient;
 import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -14,6 +15,7 @@ import dev.portolan.propagation.imports.CallTarget;
 import dev.portolan.propagation.imports.MemberRoute;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,11 @@ import java.util.stream.Stream;
  * first hop that fails, and changes nothing in any cluster. For one use.
  */
 public final class CallDoctor {
+    /** A gateway accepts every connection, and closes it after four attempts of three seconds. */
+    private static final Duration GATEWAY_HOLD = Duration.ofSeconds(15);
+
+    private static final Duration DIRECT_HOLD = Duration.ofSeconds(2);
+
     private final ControlClient control;
     private final MemberCluster member;
     private final ResourceKey podKey;
@@ -59,7 +66,7 @@ public final class CallDoctor {
                             "export",
                             answer.message(),
                             "check the name and the port, and the conditions of the"
-                                + " ServiceExport"));
+                                    + " ServiceExport"));
         }
         CallTarget.Routes routes =
                 ControlClient.require(answer, "read the routes")
@@ -88,6 +95,13 @@ public final class CallDoctor {
             } else {
                 follow(cluster, routes);
             }
+        } catch (MemberException e) {
+            findings.add(
+                    DoctorFinding.skipped(
+                            "pod",
+                            String.valueOf(e.getMessage()),
+                            "add --member-kubeconfig FILE where that API server is reachable"));
+            var _ = checkRoutes(routes);
         }
         return findings;
     }
@@ -109,13 +123,21 @@ public final class CallDoctor {
             return;
         }
         try {
-            PodProbe probe = PodProbe.run(cluster, pod, target.host(), routes.port());
+            PodProbe probe =
+                    PodProbe.run(
+                            cluster,
+                            pod,
+                            target.host(),
+                            routes.port(),
+                            member.gatewayStatus().isPresent() ? GATEWAY_HOLD : DIRECT_HOLD);
             if (passes(checkDns(probe))) {
                 findings.add(checkConnection(probe, cluster));
             }
         } catch (IOException e) {
             findings.add(
-                    notProbed("DNS, connection", "no shell runs in the pod: " + e.getMessage()));
+                    notProbed(
+                            "DNS, connection",
+                            "cannot run a shell in the pod:  " + e.getMessage()));
         }
     }
 
@@ -133,7 +155,7 @@ public final class CallDoctor {
                     "import",
                     member.name() + " has no ServiceImport " + target.service(),
                     "create the namespace there; if it exists, read the events of the"
-                        + " MemberCluster");
+                            + " MemberCluster");
         }
         return ObjectFields.condition(imported.get(), "Ready")
                 .filter(ready ->
@@ -151,8 +173,19 @@ public final class CallDoctor {
 
     private DoctorFinding checkGateway(ClusterClient cluster) {
         String fix = "run `portolan doctor " + member.name() + "`";
+        boolean isAvailable =
+                cluster.get(MemberManifests.GATEWAY)
+                        .filter(gateway -> gateway.at("status", "availableReplicas").asInt() > 0)
+                        .isPresent();
         return MemberDoctor.gatewayProblem(cluster)
-                .map(problem -> DoctorFinding.failed("gateway", problem, fix))
+                .map(problem ->
+                        new DoctorFinding(
+                                "gateway",
+                                isAvailable
+                                        ? DoctorFinding.Result.WARNING
+                                        : DoctorFinding.Result.FAILED,
+                                problem,
+                                fix))
                 .or(() ->
                         member.gatewayStatus()
                                 .map(GatewayStatus::error)
@@ -207,7 +240,7 @@ public final class CallDoctor {
                             : DoctorFinding.warning(
                                     hop,
                                     "that member does not answer the agent's probes, so it is used"
-                                        + " only if no other serves",
+                                            + " only if no other serves",
                                     examine);
             case NoEndpoints ->
                     DoctorFinding.failed(
@@ -217,8 +250,11 @@ public final class CallDoctor {
             case NoRoute ->
                     DoctorFinding.failed(
                             hop,
-                            "no pod network, gateway or load balancer leads there",
-                            "join both with --gateway managed, and " + examine);
+                            "no pod network, gateway or load balancer leads there, or the Service"
+                                    + " has internalTrafficPolicy: Local",
+                            "both members need --gateway managed, and one behind NAT also"
+                                    + " --gateway-address; "
+                                    + examine);
             case NotAllowed ->
                     DoctorFinding.failed(
                             hop,
@@ -255,6 +291,13 @@ public final class CallDoctor {
     private DoctorFinding checkConnection(PodProbe probe, ClusterClient cluster) {
         if (probe.connected().isEmpty()) {
             return notProbed("connection", "the pod has neither bash nor BusyBox");
+        }
+        if (probe.wasClosedLate()) {
+            return DoctorFinding.warning(
+                    "connection",
+                    "the gateway accepts a connection, but closes it later without an answer",
+                    "unless the service ends idle connections that soon, let the NetworkPolicies of"
+                            + " its pods admit the gateway");
         }
         if (probe.connected().get() && !probe.wasClosed()) {
             return DoctorFinding.ok("connection", "a TCP connection from the pod is accepted");

@@ -23,14 +23,16 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
      *
      * @throws ClientException on timeout
      */
-    void awaitAgents(Duration timeout) throws InterruptedException {
+    void awaitAgents(Duration timeout, boolean needsStandbyDns) throws InterruptedException {
         Optional<String> blocker =
                 BlockerPoller.awaitCleared(
                         () ->
                                 AgentRollout.findBlocker(cluster)
                                         .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
                                         .or(this::notReadyReason)
-                                        .or(() -> AgentRollout.findStandbyDnsBlocker(cluster))
+                                        .or(() ->
+                                                AgentRollout.findStandbyDnsBlocker(cluster)
+                                                        .filter(_ -> needsStandbyDns))
                                         .or(() -> AgentRollout.findGatewayBlocker(cluster)),
                         timeout,
                         progress);

@@ -1,5 +1,7 @@
 package dev.portolan.cli.join;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.members.FederationUid;
@@ -102,6 +104,8 @@ public final class MemberJoin {
     public ManifestYaml memberYaml() {
         return new ManifestYaml(
                 "Apply these objects to the member.\n"
+                    + "The first time, then repeat this command: the block below needs the address"
+                    + " of one of their Services.\n"
                         + CoreDnsForwarding.instructions(resolvers()),
                 Stream.of(memberObjects(), gatewayObjects(), standbyDnsObjects())
                         .flatMap(List::stream)
@@ -174,7 +178,7 @@ public final class MemberJoin {
         if (hasGateway) {
             installGateway(progress);
         } else {
-            standbyDnsObjects().forEach(cluster::apply);
+            applyBesideAgent(standbyDnsObjects());
             forwardsDns = forwardDns(progress);
         }
         switch (installation.mode()) {
@@ -189,7 +193,7 @@ public final class MemberJoin {
             removeGateway(progress);
         }
         var readiness = new JoinReadiness(registry, cluster, progress);
-        readiness.awaitAgents(timeout);
+        readiness.awaitAgents(timeout, hasStandbyDns());
         revokeBefore.ifPresent(time -> {
             VolumeCertificates.revokeBefore(registry, installation.member(), time);
             progress.accept("revoked the earlier volume certificates");
@@ -236,15 +240,17 @@ public final class MemberJoin {
     private List<String> resolvers() {
         if (hasStandbyDns()) {
             List<String> resolvers = new ArrayList<>(installation.resolvers());
-            resolvers.add(1, resolverBehind(MemberManifests.STANDBY_DNS_SERVICE));
+            cluster.get(MemberManifests.STANDBY_DNS_SERVICE)
+                    .ifPresent(service -> resolvers.add(1, JoinAddresses.resolverBehind(service)));
             return resolvers;
         }
         return installation.chosenResolvers().isEmpty()
-                ? List.of(resolverBehind(MemberManifests.GATEWAY_DNS))
+                ? List.of(gatewayResolver())
                 : installation.chosenResolvers();
     }
 
-    private String resolverBehind(ResourceKey service) {
+    private String gatewayResolver() {
+        ResourceKey service = MemberManifests.GATEWAY_DNS;
         return cluster.get(service)
                 .map(JoinAddresses::resolverBehind)
                 .orElse("CLUSTER_IP_OF_" + service.name() + ":1053");
@@ -256,6 +262,25 @@ public final class MemberJoin {
 
     private List<Document> standbyDnsObjects() {
         return hasStandbyDns() ? MemberManifests.standbyDns(installation) : List.of();
+    }
+
+    /**
+     * Applies objects whose pods pull the agent's image, with the pull secrets that its chart has
+     * set.
+     */
+    private void applyBesideAgent(List<Document> objects) {
+        List<JsonNode> secrets =
+                cluster.get(MemberManifests.AGENT)
+                        .map(agent -> agent.items("spec", "template", "spec", "imagePullSecrets"))
+                        .orElse(List.of());
+        for (Document object : objects) {
+            cluster.apply(
+                    secrets.isEmpty() || !object.kind().equals("Deployment")
+                            ? object
+                            : object.edit(root ->
+                                    root.withArray("/spec/template/spec/imagePullSecrets")
+                                            .addAll(secrets)));
+        }
     }
 
     private List<Document> gatewayObjects() {
@@ -282,7 +307,7 @@ public final class MemberJoin {
                                 route, new FederationUid(installation.federation())))
                 .map(ClusterClient::keyOf)
                 .forEach(cluster::delete);
-        gatewayObjects().forEach(cluster::apply);
+        applyBesideAgent(gatewayObjects());
         progress.accept("installed the gateway");
     }
 

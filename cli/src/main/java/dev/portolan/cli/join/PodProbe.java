@@ -20,12 +20,9 @@ import java.util.concurrent.TimeoutException;
 
 /** The outcome of one name lookup and one TCP connection from inside a pod. It sends no data. */
 record PodProbe(Set<String> observations) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /**
-     * Uses what the image has of getent, bash and BusyBox. A gateway accepts every connection, and
-     * closes it if it finds no route, so the script holds it for longer than the gateway's retries.
-     */
+    /** Uses what the image has of getent, nslookup, bash and BusyBox. */
     private static final String SCRIPT =
 """
 exec 2>&1
@@ -35,10 +32,10 @@ if has getent; then
 elif has nslookup; then
     nslookup "$1" 2>&1 | grep -q '^Name:' && echo resolved || { echo unresolved; exit; }
 fi
-hold='echo connected >&2; read -r -t 5 -n 1 byte || [ $(date +%s) -ge $((start + 5)) ] || echo closed >&2'
-export start="$(date +%s)"
+hold='start=$(date +%s); echo connected >&2; read -r -t '$3' -n 1 byte && exit; open=$(($(date +%s) - start))
+                [ $open -ge '$3' ] || { [ $open -le 4 ] && echo closed || echo closed-late; } >&2'
 if has timeout && has bash; then
-    echo tried; timeout 12 bash -c 'exec <"/dev/tcp/$0/$1" || exit;'"$hold" "$1" "$2"
+    echo tried; timeout $(($3 + 7)) bash -c 'exec <"/dev/tcp/$0/$1" || exit;'"$hold" "$1" "$2"
 elif has busybox; then
     echo tried; busybox nc -w 7 "$1" "$2" -e busybox sh -c "$hold"
 fi
@@ -47,9 +44,10 @@ fi
     /**
      * Runs the probe in the pod's first container.
      *
+     * @param hold the time for which to watch whether the other side closes the connection
      * @throws IOException if the member refuses to run it
      */
-    static PodProbe run(ClusterClient cluster, Document pod, String host, int port)
+    static PodProbe run(ClusterClient cluster, Document pod, String host, int port, Duration hold)
             throws IOException, InterruptedException {
         var output = new ByteArrayOutputStream();
         try (ExecWatch exec =
@@ -61,7 +59,14 @@ fi
                         .inContainer(pod.at("spec", "containers").at("/0/name").asText())
                         .writingOutput(output)
                         .withReadyWaitTimeout(0)
-                        .exec("sh", "-c", SCRIPT, "probe", host + ".", Integer.toString(port))) {
+                        .exec(
+                                "sh",
+                                "-c",
+                                SCRIPT,
+                                "probe",
+                                host + ".",
+                                Integer.toString(port),
+                                Long.toString(hold.toSeconds()))) {
             var _ = exec.exitCode().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (KubernetesClientException | ExecutionException | TimeoutException e) {
             throw new IOException(Throwables.getRootCause(e).toString(), e);
@@ -79,9 +84,17 @@ fi
         return outcome("connected", "tried");
     }
 
-    /** Returns true if the other side has closed the connection without sending a byte. */
+    /**
+     * Returns true if the other side has closed the connection within five seconds, without sending
+     * a byte.
+     */
     boolean wasClosed() {
         return observations.contains("closed");
+    }
+
+    /** Returns true if it has done so later. */
+    boolean wasClosedLate() {
+        return observations.contains("closed-late");
     }
 
     private Optional<Boolean> outcome(String success, String attempt) {

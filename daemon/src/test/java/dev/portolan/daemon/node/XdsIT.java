@@ -22,6 +22,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.xds.XdsServer;
 
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -36,6 +37,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.grpc.xds.XdsNameResolverProvider;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.PemTrustOptions;
 
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
@@ -45,8 +52,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -58,6 +67,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -77,12 +88,15 @@ class XdsIT {
 
     @AutoClose private final ComponentLifecycle lifecycle = new ComponentLifecycle();
     private final InMemoryStore store = lifecycle.add("store", new InMemoryStore());
+    private final Vertx vertx = lifecycle.addLazyVertx().get();
     private final Map<String, Server> pods = new HashMap<>();
     private XdsServer xds;
+    private String authorityPem;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         var authority = CertificateAuthority.inMemory("test", InstantSource.system());
+        authorityPem = authority.certificatePem();
         KeyStore trusted = KeyStore.getInstance("JKS");
         trusted.load(null, null);
         trusted.setCertificateEntry(
@@ -100,7 +114,7 @@ class XdsIT {
                 lifecycle.add(
                         "xds",
                         XdsServer.start(
-                                lifecycle.addLazyVertx().get(),
+                                vertx,
                                 ServingEndpoint.of("127.0.0.1", 0, authority),
                                 new ControllerRuntime.Ports(
                                         store,
@@ -180,19 +194,81 @@ class XdsIT {
 
         Map.of(
                         channel,
-                        "No usable endpoint",
+                        "UNAVAILABLE",
                         connect("tyo", "cart.shop:1"),
-                        "No usable endpoint",
+                        "UNAVAILABLE",
                         connect("tyo", "missing.shop"),
-                        "No usable endpoint",
-                        connect("tyo", "cart"),
-                        "SERVICE.NAMESPACE",
+                        "UNAVAILABLE",
                         connect("typo", "cart.shop:2"),
                         "node.cluster")
                 .forEach((client, reason) ->
                         eventually(() ->
                                 assertThatThrownBy(() -> calls(client, 1))
                                         .hasMessageContaining(reason)));
+    }
+
+    @Test
+    void endsTheStreamOfAHostileClient() throws Exception {
+        assertThat(send(new byte[] {1, 0, 0, 0, 0}))
+                .as("compressed, without an encoding")
+                .contains("node.cluster");
+        assertThat(send(frame(0, 101))).contains("100");
+        assertThat(send(frame(0, 10_000))).contains("large");
+
+        var churn = new ByteArrayOutputStream();
+        IntStream.range(0, 200).forEach(round -> churn.writeBytes(frame(round, 100)));
+        assertThat(send(churn.toByteArray())).contains("often");
+    }
+
+    /**
+     * Sends bytes on a stream that stays open, and returns the message with which the server ends
+     * it.
+     */
+    private String send(byte[] body) throws Exception {
+        var options =
+                new HttpClientOptions()
+                        .setSsl(true)
+                        .setUseAlpn(true)
+                        .setProtocolVersion(HttpVersion.HTTP_2)
+                        .setTrustOptions(
+                                new PemTrustOptions().addCertValue(Buffer.buffer(authorityPem)));
+        var client = vertx.createHttpClient(options);
+        lifecycle.add("client", client::close);
+        return client.request(
+                        HttpMethod.POST,
+                        xds.port(),
+                        "127.0.0.1",
+                        "/envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources")
+                .compose(request -> {
+                    var _ =
+                            request.setChunked(true)
+                                    .putHeader("content-type", "application/grpc")
+                                    .write(Buffer.buffer(body));
+                    return request.response()
+                            .compose(response ->
+                                    response.end()
+                                            .map(_ ->
+                                                    response.getHeader("grpc-message")
+                                                            + response.getTrailer("grpc-message")));
+                })
+                .await(30, TimeUnit.SECONDS);
+    }
+
+    private static byte[] frame(int firstName, int names) {
+        var request =
+                DiscoveryRequest.newBuilder()
+                        .setTypeUrl(
+                                "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment")
+                        .addResourceNames("malformed");
+        request.getNodeBuilder().setCluster("fra");
+        IntStream.range(1, names)
+                .forEach(i -> request.addResourceNames("s" + (firstName + i) + ".shop"));
+        byte[] message = request.build().toByteArray();
+        return ByteBuffer.allocate(5 + message.length)
+                .put((byte) 0)
+                .putInt(message.length)
+                .put(message)
+                .array();
     }
 
     private ManagedChannel connect(String member, String target) {

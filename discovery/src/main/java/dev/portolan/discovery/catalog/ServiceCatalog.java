@@ -208,12 +208,8 @@ public final class ServiceCatalog {
                         services.findReported(
                                 new ServiceName(name.namespace(), route.name()), this.members))
                 .orElseGet(() -> find(new ServiceName(name.namespace(), name.spec().service())))
-                .map(service ->
-                        service.withExporters(
-                                service.exporters().stream()
-                                        .filter(exporter -> !exporter.gatewayAddresses().isEmpty())
-                                        .toList()))
                 .map(service -> members.isEmpty() ? service : service.restrictedTo(members))
+                .map(ServiceCatalog::asSeenFromOutside)
                 .map(service -> candidates(service, client, preference))
                 .orElse(List.of());
     }
@@ -244,6 +240,21 @@ public final class ServiceCatalog {
             }
         }
         return visible;
+    }
+
+    /**
+     * Keeps the exporters with an address. A drain of all of them counts for none, so that a route
+     * with an idle backend still leaves a drained member.
+     */
+    private static ImportedService asSeenFromOutside(ImportedService service) {
+        ImportedService reachable =
+                service.withExporters(
+                        service.exporters().stream()
+                                .filter(exporter -> !exporter.gatewayAddresses().isEmpty())
+                                .toList());
+        return reachable.exporters().stream().allMatch(ServiceExporter::drained)
+                ? reachable.mapExporters(exporter -> exporter.withDrained(false))
+                : reachable;
     }
 
     private static boolean isSameAddress(String text, byte[] address) {

@@ -8,6 +8,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +24,7 @@ import java.util.Optional;
  * @param endpointPorts the ports of a headless service that this member backs, with the numbers
  *     that its pods listen on; absent if these are the service's ports
  */
+@RecordBuilder
 public record ServiceExporter(
         ClusterName cluster,
         MemberAvailability availability,
@@ -30,7 +33,8 @@ public record ServiceExporter(
         List<ServiceEndpoint> endpoints,
         int shareTenths,
         boolean drained,
-        Optional<List<ServicePort>> endpointPorts) {
+        Optional<List<ServicePort>> endpointPorts)
+        implements ServiceExporterBuilder.With {
     public ServiceExporter {
         ports = List.copyOf(ports);
         gatewayAddresses = PackedAddresses.copyOf(gatewayAddresses);

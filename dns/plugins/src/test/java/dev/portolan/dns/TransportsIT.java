@@ -123,6 +123,13 @@ class TransportsIT {
                                         .isEqualTo(Status.Code.INVALID_ARGUMENT));
         assertThatThrownBy(() -> call("Query", new byte[5000]))
                 .hasMessageContaining("RESOURCE_EXHAUSTED");
+        assertThatThrownBy(() ->
+                        call(
+                                "Query",
+                                packet(query().toWire()),
+                                CallOptions.DEFAULT.withCompression("gzip")))
+                .as("a message is never inflated")
+                .hasMessageContaining("INVALID_ARGUMENT");
         assertThatThrownBy(() -> call("Other", new byte[0])).hasMessageContaining("UNIMPLEMENTED");
     }
 
@@ -288,6 +295,10 @@ class TransportsIT {
 
     /** Calls a gRPC method and returns the DNS message in its response. */
     private byte[] call(String method, byte[] packet) throws Exception {
+        return call(method, packet, CallOptions.DEFAULT);
+    }
+
+    private byte[] call(String method, byte[] packet, CallOptions options) throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("localhost", port("grpc"))
                         .sslContext(
@@ -300,7 +311,7 @@ class TransportsIT {
                     ClientCalls.blockingUnaryCall(
                             channel,
                             DnsOverGrpc.method(method),
-                            CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
+                            options.withDeadlineAfter(20, TimeUnit.SECONDS),
                             packet);
             assertThat(reply[0]).isEqualTo((byte) 10);
             assertThat(reply[1]).isEqualTo((byte) (reply.length - 2));

@@ -49,4 +49,9 @@ public final class SkippedObjectReporter {
             events.record(object, EventSink.Severity.Warning, REASON, message);
         }
     }
+
+    /** Lets an object's next failure be reported, even if it equals the previous one. */
+    public void forget(ResourceKey key) {
+        lastMessages.remove(key);
+    }
 }

@@ -131,7 +131,7 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             if (service.isEmpty() == route.isEmpty() || service.contains(":")) {
                 throw new IllegalArgumentException(
                         "set either service to the name of an exported Service, or route to the"
-                            + " kind and name of an Ingress, HTTPRoute or GRPCRoute");
+                                + " kind and name of an Ingress, HTTPRoute or GRPCRoute");
             }
             strategy = strategy == null ? Strategy.Nearest : strategy;
             members = List.copyOf(members);

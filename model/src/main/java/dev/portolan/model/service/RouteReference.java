@@ -5,6 +5,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** The Ingress or Gateway API route to which a {@link GlobalName} leads, in its own namespace. */
 public record RouteReference(Kind kind, String name) {
     /** Leaves room for the kind and the member in the name of a MemberService. */
@@ -27,13 +30,7 @@ public record RouteReference(Kind kind, String name) {
     }
 
     public ResourceKey keyIn(Namespace namespace) {
-        ResourceType type =
-                switch (kind) {
-                    case Ingress -> ResourceType.INGRESSES;
-                    case HTTPRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "httproutes");
-                    case GRPCRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "grpcroutes");
-                };
-        return new ResourceKey(type, namespace, name);
+        return new ResourceKey(typeOf(kind), namespace, name);
     }
 
     /**
@@ -42,5 +39,30 @@ public record RouteReference(Kind kind, String name) {
      */
     public static ServiceRef reportedAs(ResourceKey route) {
         return new ServiceRef(route.namespace(), route.type().plural() + ":" + route.name());
+    }
+
+    /** Returns the route that the key of a MemberService stands for, if any. */
+    public static Optional<ResourceKey> reportedBy(ResourceKey report) {
+        int colon = report.name().indexOf(':');
+        int dot = report.name().lastIndexOf('.');
+        return colon < 0 || dot <= colon
+                ? Optional.empty()
+                : Stream.of(Kind.values())
+                        .map(RouteReference::typeOf)
+                        .filter(type -> report.name().startsWith(type.plural() + ":"))
+                        .findAny()
+                        .map(type ->
+                                new ResourceKey(
+                                        type,
+                                        report.namespace(),
+                                        report.name().substring(colon + 1, dot)));
+    }
+
+    private static ResourceType typeOf(Kind kind) {
+        return switch (kind) {
+            case Ingress -> ResourceType.INGRESSES;
+            case HTTPRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "httproutes");
+            case GRPCRoute -> new ResourceType(ResourceType.GATEWAYS.group(), "grpcroutes");
+        };
     }
 }

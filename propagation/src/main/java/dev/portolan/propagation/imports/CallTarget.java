@@ -54,6 +54,11 @@ public record CallTarget(ServiceRef service, Optional<Integer> port) {
                 Optional.ofNullable(parts.group(3)).map(Integer::valueOf));
     }
 
+    /** Returns true if {@link #parse} accepts a text. */
+    public static boolean isValid(String text) {
+        return SYNTAX.matcher(text).matches();
+    }
+
     /** Returns the name in {@code clusterset.local}. */
     public String host() {
         return service.name() + "." + service.namespace() + ZONE;

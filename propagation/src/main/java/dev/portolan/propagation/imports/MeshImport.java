@@ -112,6 +112,13 @@ public final class MeshImport {
         if (ips.isEmpty()) {
             return; // An entry without addresses would capture its TCP ports at every address.
         }
+        if (slicesBySource.values().stream()
+                .anyMatch(slice ->
+                        readyEndpoints(slice).findAny().isPresent()
+                                && ports.stream()
+                                        .anyMatch(port -> targetPort(slice, port).isEmpty()))) {
+            return; // Istio would call every endpoint on every port.
+        }
         if (importer.liveObjects().containsKey(name.key(SERVICE_ENTRIES))) {
             // Hides the Service from Istio, which would otherwise prefer it at the same address.
             derived.withObject("/metadata/annotations").put("networking.istio.io/exportTo", "~");
@@ -153,7 +160,6 @@ public final class MeshImport {
                         policy.withObject("/loadBalancer/consistentHash").put("useSourceIp", true));
     }
 
-    /** Istio calls every endpoint on every port, so one that lacks a port is left out. */
     private List<ObjectNode> istioEndpoints(MemberService.Spec exporter, String region) {
         List<ObjectNode> endpoints = new ArrayList<>();
         for (ObjectNode slice : slicesBySource.get(exporter.cluster().value())) {
@@ -162,7 +168,6 @@ public final class MeshImport {
                     targetPort(slice, port)
                             .ifPresent(number -> targets.put(istioName(port), number)));
             readyEndpoints(slice)
-                    .filter(_ -> targets.size() == ports.size())
                     .limit(MAX_ISTIO_ENDPOINTS / service.exporters().size() - endpoints.size())
                     .forEach(endpoint ->
                             endpoints.add(

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     /** The last announced caches of the {@link MemberPort#WATCHED_TYPES}. Guarded by itself. */
     private final Map<ResourceType, Map<ResourceKey, Document>> announced = new HashMap<>();
+
+    /** Never shrinks, so that no tenant can cause one list after another. Guarded by this. */
+    private final Set<ResourceType> routeTypes = new HashSet<>();
 
     private volatile boolean closed;
     private volatile boolean connected;
@@ -339,6 +343,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                                 connection.catalog().kinds()));
         updater = views;
         podsByWorkload = views.podsByWorkload();
+        warnOfUnreadableRoutes(context, snapshot);
         String previousReason = statusCache.view(connection.member()).quarantineReason();
         statusCache.update(
                 connection.member(),
@@ -357,15 +362,16 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     /**
      * Custom workloads are watched like built-in ones: all of them, since any may be adoptable. So
-     * are the routes of GlobalNames, which need not be propagated.
+     * are the routes of GlobalNames, which need not be propagated, and NetworkPolicies, among which
+     * a former federation may have left supplements.
      */
     private void watchPropagatedTypes(Context context, WorkloadRules rules) {
         PersistentMap<ResourceType, CustomKind> kinds = context.desiredState().customKinds();
         connection.preferStorageVersions(kinds);
-        Set<ResourceType> routes = RouteReports.typesOf(context.routes());
+        routeTypes.addAll(RouteReports.typesOf(context.routes()));
         Set<ResourceType> unfiltered =
                 Sets.union(
-                        routes,
+                        routeTypes,
                         Sets.filter(
                                 rules.kinds().keySet(),
                                 type -> rules.interpreter(type).isPresent()));
@@ -374,13 +380,28 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                         unfiltered,
                         Sets.union(context.appliedTypes(), context.desiredState().types()))) {
             Map<String, String> labels =
-                    unfiltered.contains(type) || DesiredObject.isWorkload(type)
+                    unfiltered.contains(type)
+                                    || type.equals(ResourceType.NETWORK_POLICIES)
+                                    || DesiredObject.isWorkload(type)
                             ? Map.of()
                             : federationSelector();
-            if ((kinds.containsKey(type) || routes.contains(type)) && !alwaysWatches(type)) {
+            if ((kinds.containsKey(type) || routeTypes.contains(type)) && !alwaysWatches(type)) {
                 watches.dropIfOutdated(type, labels);
             }
             watch(type, labels, SyncRequirement.OPTIONAL);
+        }
+    }
+
+    private void warnOfUnreadableRoutes(Context context, MemberSnapshot snapshot) {
+        Map<ResourceType, String> known =
+                statusCache.view(connection.member()).facts().unwatchableTypes();
+        for (ResourceType type : RouteReports.typesOf(context.routes())) {
+            String reason = snapshot.unwatchableTypes().get(type);
+            if (reason != null && !known.containsKey(type)) {
+                warnings.accept(
+                        "RoutesUnreadable",
+                        "GlobalNames cannot follow the routes in this member: " + reason);
+            }
         }
     }
 

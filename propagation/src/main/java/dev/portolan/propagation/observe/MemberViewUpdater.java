@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -374,18 +375,20 @@ final class MemberViewUpdater {
         changedServices.forEach(
                 service -> outdated.addAll(routes.readersOf(service.key(ResourceType.SERVICES))));
         Map<ServiceRef, Boolean> readiness = new HashMap<>();
+        Predicate<ServiceRef> isReady =
+                backend -> readiness.computeIfAbsent(backend, this::isReady);
+        Predicate<ServiceRef> isDrained =
+                backend ->
+                        services.find(backend)
+                                .filter(report -> report.spec().drained())
+                                .isPresent();
         for (ResourceKey route : outdated) {
             routes.forget(route);
             services =
                     services.updated(
                             RouteReference.reportedAs(route),
                             input.routes().contains(route)
-                                    ? routes.report(
-                                            route,
-                                            input.snapshot(),
-                                            backend ->
-                                                    readiness.computeIfAbsent(
-                                                            backend, this::isReady))
+                                    ? routes.report(route, input.snapshot(), isReady, isDrained)
                                     : Optional.empty());
         }
     }

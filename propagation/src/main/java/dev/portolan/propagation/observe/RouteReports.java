@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 
+import dev.portolan.members.connect.RemediationHints;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
@@ -26,10 +27,10 @@ import java.util.stream.Stream;
 
 /**
  * Reports the Ingresses and Gateway API routes of one member as MemberServices, for GlobalNames. A
- * route serves while one of its backends is ready, and is drained unless all are. No I/O; not
- * thread-safe.
+ * route serves while one of its backends is ready, and is drained unless all are. Each backend is
+ * one endpoint, with its Service as the host name. No I/O; not thread-safe.
  */
-final class RouteReports {
+public final class RouteReports {
     private static final int MAX_BACKENDS = 256;
 
     private final ClusterName member;
@@ -52,6 +53,15 @@ final class RouteReports {
         return types;
     }
 
+    /** Returns true if a member may have a route, but a list that its report needs has failed. */
+    public static boolean isUnknown(ResourceKey route, MemberView view) {
+        return typesOf(Set.of(route)).stream()
+                .anyMatch(type ->
+                        !view.facts().syncedTypes().contains(type)
+                                && !RemediationHints.notServed(type.toString())
+                                        .equals(view.facts().unwatchableTypes().get(type)));
+    }
+
     /** Returns the routes whose report depends on a Gateway or Service. */
     Set<ResourceKey> readersOf(ResourceKey input) {
         return readers.get(input);
@@ -63,7 +73,10 @@ final class RouteReports {
 
     /** Returns a route's report; empty if the member lacks the route, or gives it no address. */
     Optional<MemberService> report(
-            ResourceKey key, MemberSnapshot snapshot, Predicate<ServiceRef> isReady) {
+            ResourceKey key,
+            MemberSnapshot snapshot,
+            Predicate<ServiceRef> isReady,
+            Predicate<ServiceRef> isDrained) {
         Document route =
                 snapshot.find(key).filter(found -> !ObjectFields.isTerminating(found)).orElse(null);
         if (route == null) {
@@ -72,9 +85,10 @@ final class RouteReports {
         boolean isIngress = key.type().equals(ResourceType.INGRESSES);
         List<ResourceKey> gateways = acceptingGateways(route);
         List<ServiceRef> backends =
-                (isIngress ? route.at("spec").findValues("service").stream() : backendRefs(route))
+                (isIngress ? ingressBackends(route) : backendRefs(route))
                         .map(backend ->
                                 new ServiceRef(key.namespace(), backend.path("name").asText()))
+                        .filter(backend -> backend.name().matches("[a-z0-9-]{1,63}"))
                         .distinct()
                         .limit(MAX_BACKENDS)
                         .toList();
@@ -84,21 +98,50 @@ final class RouteReports {
 
         LoadBalancerAddresses addresses =
                 isIngress ? LoadBalancerAddresses.of(route) : addressesOf(gateways, snapshot);
-        long ready = backends.stream().filter(isReady).count();
-        return Stream.concat(addresses.ips().stream(), addresses.hosts().stream())
-                .findFirst()
-                .map(address ->
-                        new ServiceEndpoint(
-                                address, Optional.empty(), ready > 0 || backends.isEmpty()))
-                .map(endpoint ->
+        String address =
+                Stream.concat(addresses.ips().stream(), addresses.hosts().stream())
+                        .findFirst()
+                        .orElse(null);
+        if (address == null) {
+            return Optional.empty();
+        }
+        List<ServiceEndpoint> endpoints =
+                backends.isEmpty()
+                        ? List.of(
+                                new ServiceEndpoint(
+                                        address, Optional.empty(), !hasOnlyZeroWeights(route)))
+                        : backends.stream()
+                                .map(backend ->
+                                        new ServiceEndpoint(
+                                                address,
+                                                Optional.of(backend.name()),
+                                                isReady.test(backend)))
+                                .toList();
+        return Optional.of(
+                new MemberService(
+                        key.namespace(),
                         MemberService.Spec.empty(RouteReference.reportedAs(key).name(), member)
                                 .with()
                                 .gatewayAddresses(addresses.ips())
                                 .loadBalancerHosts(addresses.hosts())
-                                .endpoints(List.of(endpoint))
-                                .drained(ready < backends.size())
-                                .build())
-                .map(spec -> new MemberService(key.namespace(), spec));
+                                .endpoints(endpoints)
+                                .drained(
+                                        !endpoints.stream().allMatch(ServiceEndpoint::ready)
+                                                || backends.stream().anyMatch(isDrained))
+                                .build()));
+    }
+
+    /**
+     * Leaves out the actions of AWS's controller, such as a redirect, which only look like
+     * Services.
+     */
+    private static Stream<JsonNode> ingressBackends(Document ingress) {
+        return ingress.at("spec").findValues("service").stream()
+                .filter(backend -> !backend.at("/port/name").asText().equals("use-annotation"));
+    }
+
+    private static boolean hasOnlyZeroWeights(Document route) {
+        return Set.copyOf(route.at("spec").findValuesAsText("weight")).equals(Set.of("0"));
     }
 
     private static List<ResourceKey> acceptingGateways(Document route) {

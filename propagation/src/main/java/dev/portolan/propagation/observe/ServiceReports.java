@@ -186,17 +186,17 @@ final class ServiceReports {
     }
 
     /**
-     * Returns the Service's load balancer IPs, or else the member's gateway. An ExternalName
-     * Service is only a DNS alias and has neither.
+     * Returns the Service's load balancer IPs, or the member's gateway if it has no load balancer.
+     * An ExternalName Service is only a DNS alias and has neither.
      */
     private static List<String> gatewayAddresses(Document service, Optional<Gateway> gateway) {
         if (service.text("spec", "type").equals("ExternalName")) {
             return List.of();
         }
-        List<String> loadBalancerIps = LoadBalancerAddresses.of(service).ips();
-        return loadBalancerIps.isEmpty()
+        var loadBalancer = LoadBalancerAddresses.of(service);
+        return loadBalancer.ips().isEmpty() && loadBalancer.hosts().isEmpty()
                 ? gateway.map(Gateway::address).stream().toList()
-                : loadBalancerIps;
+                : loadBalancer.ips();
     }
 
     private static Map<ServiceRef, List<String>> importIps(MemberSnapshot snapshot) {

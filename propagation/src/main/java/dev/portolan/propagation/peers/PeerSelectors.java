@@ -19,8 +19,6 @@ import java.util.Set;
 
 /** The pod and namespace selectors in the rules of one NetworkPolicy. Immutable. */
 final class PeerSelectors {
-    /** The most addresses in a supplement, which keeps it below etcd's limit. */
-    static final int MAX_ADDRESSES = 10_000;
 
     /** The size of the largest spec whose selectors are evaluated. */
     static final int MAX_SPEC_CHARS = 64 << 10;
@@ -36,7 +34,7 @@ final class PeerSelectors {
      * @param spec the spec of a policy that admits the pods; empty if none matches
      * @param isTruncated whether a limit has left out pods
      */
-    record Supplement(Optional<Document> spec, boolean isTruncated) {}
+    record Supplement(Optional<Document> spec, int addresses, boolean isTruncated) {}
 
     private enum Direction {
         Ingress("ingress", "from"),
@@ -96,12 +94,15 @@ final class PeerSelectors {
     }
 
     /** Returns the same rules, with the addresses of the matching pods as their peers. */
-    Supplement supplementFor(List<Pod> pods) {
+    Supplement supplementFor(List<Pod> pods, int maxAddresses) {
         ObjectNode spec = Json.mapper().createObjectNode();
         Set<Direction> directions = EnumSet.noneOf(Direction.class);
-        int room = MAX_ADDRESSES;
+        int room = maxAddresses;
         boolean isTruncated = isOversized;
         for (Rule rule : rules) {
+            if (isTruncated) {
+                break;
+            }
             List<String> addresses =
                     pods.stream()
                             .filter(pod -> matches(rule, pod))
@@ -132,6 +133,7 @@ final class PeerSelectors {
                 "podSelector", podSelector.isObject() ? podSelector.deepCopy() : spec.objectNode());
         return new Supplement(
                 directions.isEmpty() ? Optional.empty() : Optional.of(Document.wrap(spec)),
+                maxAddresses - room,
                 isTruncated);
     }
 

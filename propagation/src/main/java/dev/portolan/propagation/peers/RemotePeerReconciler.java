@@ -27,6 +27,7 @@ import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ import java.util.stream.Stream;
 /** Writes the plan of one {@link SupplementPlanner} to its member. */
 public final class RemotePeerReconciler implements Reconciler<RemotePeerReconciler.Key> {
     private static final ResourceType POLICIES = ResourceType.NETWORK_POLICIES;
+
+    /** The time in which the pods of a rollout join one write. */
+    private static final Duration BATCH_DELAY = Duration.ofMillis(100);
 
     private static final MemberConnection.WriteGuard ONLY_SUPPLEMENTS =
             existing ->
@@ -95,7 +99,8 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                         term ->
                                 new RemotePeerReconciler(
                                         leaders.apply(term), term, connections, observer))
-                .partitionedBy(Key::member);
+                .partitionedBy(Key::member)
+                .withBatchDelay(BATCH_DELAY);
     }
 
     @Override
@@ -238,15 +243,28 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
             leader.warn(
                     new CopyKey(key.member(), new ResourceKey(POLICIES, key.namespace(), policy)),
                     "RemotePeersTruncated",
-                    "not all matching pods of %s are admitted, because the policy exceeds %d KiB or %d addresses; divide it, or use an ipBlock"
+                    "not all matching pods of %s are admitted, because the policy exceeds %d KiB, or its namespace's policies %d addresses; use an ipBlock"
                             .formatted(
                                     key.source(),
                                     PeerSelectors.MAX_SPEC_CHARS >> 10,
-                                    PeerSelectors.MAX_ADDRESSES));
+                                    input.maxAddresses()));
         }
         boolean allWritten = true;
         for (var write : plan.writes().entrySet()) {
-            allWritten &= tryWrite(new CopyKey(key.member(), write.getKey()), write.getValue());
+            var copy = new CopyKey(key.member(), write.getKey());
+            if (!tryWrite(copy, write.getValue())) {
+                allWritten = false;
+                Document live = input.supplements().get(copy.object());
+                // The changed policy may have revoked what the old supplement admits.
+                if (live != null
+                        && write.getValue()
+                                .map(SupplementPlanner::policyVersionOf)
+                                .filter(version ->
+                                        !version.equals(SupplementPlanner.policyVersionOf(live)))
+                                .isPresent()) {
+                    var _ = tryWrite(copy, Optional.empty());
+                }
+            }
         }
         // The next run releases the old versions that the planner has compared with.
         return allWritten
@@ -271,7 +289,8 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                         Optional.of(leader.views().view(key.source()))
                                 .filter(MemberView::observed)
                                 .map(MemberView::pods),
-                        namespaceLabels));
+                        namespaceLabels,
+                        SupplementPlanner.maxAddresses(neighboursOf(key.member()).count())));
     }
 
     /** A refused write must not keep the addresses of former pods in other supplements. */
@@ -289,7 +308,8 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                         return true;
                     });
         } catch (MemberException e) {
-            if (e.reason() != MemberException.Reason.REFUSED) {
+            if (e.reason() != MemberException.Reason.REFUSED
+                    && e.reason() != MemberException.Reason.INVALID) {
                 throw e;
             }
             leader.warn(key, "RemotePeersRefused", String.valueOf(e.getMessage()));

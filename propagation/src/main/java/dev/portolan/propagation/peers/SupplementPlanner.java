@@ -14,6 +14,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.observe.PodIdentity;
 
@@ -37,6 +38,12 @@ final class SupplementPlanner {
     /** With the value {@code false}, a policy matches only the pods of its own member. */
     static final String OPT_OUT = "portolan.dev/remote-peers";
 
+    /** Keeps a supplement below etcd's limit. */
+    private static final int MAX_ADDRESSES = 10_000;
+
+    /** The memory of an address, planned and cached. */
+    private static final int BYTES_PER_ADDRESS = 512;
+
     private static final String POLICY_VERSION = "portolan.dev/policy-version";
     private static final int MAX_POLICY_NAME_LENGTH = 170;
 
@@ -45,12 +52,15 @@ final class SupplementPlanner {
      * @param supplements the existing supplements for the source
      * @param pods the pods in the source, by workload; empty while these are unknown
      * @param namespaceLabels the labels of each Namespace in the control cluster
+     * @param maxAddresses the limit for all supplements together, of which the first policies get
+     *     what they need
      */
     record Input(
             List<Document> policies,
             Map<ResourceKey, Document> supplements,
             Optional<Map<ResourceKey, List<PodIdentity>>> pods,
-            Map<Namespace, Map<String, String>> namespaceLabels) {}
+            Map<Namespace, Map<String, String>> namespaceLabels,
+            int maxAddresses) {}
 
     /**
      * @param writes the supplement to apply for each key, or none to delete it
@@ -59,18 +69,46 @@ final class SupplementPlanner {
     record Plan(Map<ResourceKey, Optional<Document>> writes, List<String> truncated) {}
 
     private record Evaluation(
-            String version, PeerSelectors selectors, PeerSelectors.Supplement supplement) {}
+            String version,
+            PeerSelectors selectors,
+            PeerSelectors.Supplement supplement,
+            int room) {
+        boolean holdsFor(Document policy, int newRoom) {
+            return version.equals(versionOf(policy))
+                    && (supplement.isTruncated()
+                            ? newRoom == room
+                            : newRoom >= supplement.addresses());
+        }
+    }
 
     private final Namespace namespace;
     private final ClusterName source;
     private final FederationUid federation;
     private Map<ResourceKey, Evaluation> evaluations = Map.of();
-    private Input last = new Input(List.of(), Map.of(), Optional.empty(), Map.of());
+    private Input last = new Input(List.of(), Map.of(), Optional.empty(), Map.of(), 0);
 
     SupplementPlanner(Namespace namespace, ClusterName source, FederationUid federation) {
         this.namespace = namespace;
         this.source = source;
         this.federation = federation;
+    }
+
+    /**
+     * Divides a namespace's share of the leader's memory among all pairs of members in a pod
+     * network.
+     */
+    static int maxAddresses(long neighbours) {
+        return (int)
+                Math.min(
+                        MAX_ADDRESSES,
+                        FederationSnapshot.MEMORY_PER_NAMESPACE_BYTES
+                                / BYTES_PER_ADDRESS
+                                / Math.max(1, neighbours * (neighbours + 1)));
+    }
+
+    /** Returns the version of the policy from which a supplement was planned. */
+    static String policyVersionOf(Document supplement) {
+        return supplement.text("metadata", "annotations", POLICY_VERSION);
     }
 
     /** Returns true if pods of other namespaces may affect the last plan. */
@@ -84,6 +122,7 @@ final class SupplementPlanner {
         input.supplements().keySet().forEach(key -> plan.writes().put(key, Optional.empty()));
         List<PeerSelectors.Pod> changed = evaluations.isEmpty() ? List.of() : changedPods(input);
         Map<ResourceKey, Evaluation> next = new HashMap<>();
+        int room = input.maxAddresses();
         for (Document policy : input.policies()) {
             if (policy.text("metadata", "annotations", OPT_OUT).equals("false")) {
                 continue;
@@ -91,9 +130,7 @@ final class SupplementPlanner {
             ResourceKey key = keyOf(policy);
             Optional<Document> current =
                     Optional.ofNullable(input.supplements().get(key))
-                            .filter(live ->
-                                    live.text("metadata", "annotations", POLICY_VERSION)
-                                            .equals(versionOf(policy)));
+                            .filter(live -> policyVersionOf(live).equals(versionOf(policy)));
             if (input.pods().isEmpty()) {
                 // An outage cuts off no pods, but a changed policy may no longer admit them.
                 current.ifPresent(_ -> plan.writes().remove(key));
@@ -101,31 +138,24 @@ final class SupplementPlanner {
             }
             Evaluation evaluation = evaluations.get(key);
             if (evaluation == null
-                    || !evaluation.version().equals(versionOf(policy))
+                    || !evaluation.holdsFor(policy, room)
                     || changed.stream().anyMatch(evaluation.selectors()::matches)) {
                 boolean wasTruncated = evaluation != null && evaluation.supplement().isTruncated();
-                evaluation = evaluate(policy, input);
+                evaluation = evaluate(policy, input, room);
                 if (evaluation.supplement().isTruncated() && !wasTruncated) {
                     plan.truncated().add(policy.name());
                 }
             }
             next.put(key, evaluation);
-            evaluation
-                    .supplement()
-                    .spec()
-                    .ifPresent(spec ->
-                            plan.writes()
-                                    .compute(
-                                            key,
-                                            (_, _) ->
-                                                    current.filter(live ->
-                                                                    JsonEquality.equal(
-                                                                            live.at("spec"),
-                                                                            spec.node()))
-                                                                    .isPresent()
-                                                            ? null
-                                                            : Optional.of(
-                                                                    manifest(key, policy, spec))));
+            room -= evaluation.supplement().addresses();
+            Optional<Document> spec = evaluation.supplement().spec();
+            if (spec.isPresent()
+                    && current.isPresent()
+                    && JsonEquality.equal(current.get().at("spec"), spec.get().node())) {
+                plan.writes().remove(key);
+            } else if (spec.isPresent()) {
+                plan.writes().put(key, Optional.of(manifest(key, policy, spec.get())));
+            }
         }
         evaluations = next;
         last = input;
@@ -145,7 +175,7 @@ final class SupplementPlanner {
         return Stream.concat(podsOf(workloads, last), podsOf(workloads, input)).toList();
     }
 
-    private Evaluation evaluate(Document policy, Input input) {
+    private Evaluation evaluate(Document policy, Input input, int room) {
         var selectors = new PeerSelectors(policy);
         Set<ResourceKey> all = input.pods().orElseThrow().keySet();
         Collection<ResourceKey> workloads =
@@ -154,7 +184,8 @@ final class SupplementPlanner {
                 versionOf(policy),
                 selectors,
                 selectors.supplementFor(
-                        podsOf(workloads, input).filter(selectors::matches).toList()));
+                        podsOf(workloads, input).filter(selectors::matches).toList(), room),
+                room);
     }
 
     /** Leaves out cluster-scoped workloads, whose pods may be in any namespace. */

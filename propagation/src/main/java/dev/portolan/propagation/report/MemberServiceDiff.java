@@ -13,6 +13,7 @@ import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.observe.MemberView;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -117,7 +118,10 @@ final class MemberServiceDiff {
     /** Keeps the addresses that the {@link LoadBalancerResolver} has written. */
     private static MemberService withResolvedAddresses(
             Optional<MemberService> before, MemberService reported) {
-        return before.filter(_ -> !reported.spec().loadBalancerHosts().isEmpty())
+        return before.filter(previous ->
+                        !Collections.disjoint(
+                                previous.spec().loadBalancerHosts(),
+                                reported.spec().loadBalancerHosts()))
                 .map(previous ->
                         new MemberService(
                                 reported.namespace(),

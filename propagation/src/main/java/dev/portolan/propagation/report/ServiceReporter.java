@@ -16,11 +16,13 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.RouteReference;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.RouteReports;
 import dev.portolan.propagation.observe.ViewChange;
 
 import org.slf4j.Logger;
@@ -73,7 +75,16 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
         PersistentSet.changedElements(
                         change.before().staging().drainedServices(),
                         change.after().staging().drainedServices())
-                .forEach(enqueue);
+                .forEach(service -> {
+                    enqueue.accept(service);
+                    ResourceRanges.ofType(
+                                    change.after().objects().keySet(),
+                                    ResourceType.MEMBER_SERVICES,
+                                    service.namespace())
+                            .stream()
+                            .filter(report -> RouteReference.reportedBy(report).isPresent())
+                            .forEach(enqueue);
+                });
         Set<ClusterName> joinedOrLeft =
                 PersistentSet.changedElements(
                         change.before().members().keySet(), change.after().members().keySet());
@@ -114,13 +125,29 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
         Optional<StoredObject> stored = leader.store().get(key, ReadConsistency.LOCAL);
+        Optional<ResourceKey> route =
+                RouteReference.reportedBy(key).filter(snapshot.services().routes()::contains);
+        Optional<MemberService.Spec> routeReport =
+                route.flatMap(_ -> stored)
+                        .flatMap(MemberServiceDiff::read)
+                        .map(MemberService::spec)
+                        .filter(report -> snapshot.members().containsKey(report.cluster()));
+        if (routeReport.isPresent()
+                && RouteReports.isUnknown(
+                        route.orElseThrow(), leader.views().view(routeReport.get().cluster()))) {
+            return ReconcileResult.RETRY;
+        }
         Optional<MemberServiceDiff.Change> change =
                 MemberServiceDiff.next(
                         key,
                         stored,
                         leader.views().all(),
                         snapshot.members().keySet(),
-                        snapshot.staging().drainedServices().contains(key),
+                        Stream.concat(
+                                        Stream.of(key),
+                                        routeReport.stream()
+                                                .flatMap(report -> backendsOf(key, report)))
+                                .anyMatch(snapshot.staging().drainedServices()::contains),
                         leader.clock().instant());
         if (change.flatMap(MemberServiceDiff.Change::content)
                 .filter(report -> !budget.tryReplace(key, report))
@@ -132,6 +159,12 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
             budget.count(key, Optional.empty()); // An earlier creation may have failed.
         }
         return ReconcileResult.write(change.map(MemberServiceDiff.Change::write).stream().toList());
+    }
+
+    private static Stream<ResourceKey> backendsOf(ResourceKey route, MemberService.Spec report) {
+        return report.endpoints().stream()
+                .flatMap(backend -> backend.hostname().stream())
+                .map(service -> MemberService.key(route.namespace(), service, report.cluster()));
     }
 
     private void reportFull(Namespace namespace, FederationSnapshot snapshot) {

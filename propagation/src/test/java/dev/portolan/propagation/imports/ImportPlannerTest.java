@@ -401,7 +401,8 @@ class ImportPlannerTest {
         var importer =
                 new ImportPlanner.Importer(
                         fleet.member(LON), Set.of(Namespace.of("shop")), MCS, Map.of());
-        long budget = 8 * 10 * plan().values().stream().mapToLong(Document::treeBytes).sum();
+        long budget =
+                8 * 10 * plan(MCS, Map.of()).values().stream().mapToLong(Document::treeBytes).sum();
         List<Namespace> frozen = new ArrayList<>();
         var incremental = new ImportPlanner(FEDERATION, budget, frozen::add);
         var exported = PersistentMap.<ServiceRef, MergedExport>empty();
@@ -437,6 +438,7 @@ class ImportPlannerTest {
                 .member("dublin")
                 .addExporter("lon", 1)
                 .addExporter("dublin", 3);
+        setClusterIps("");
         assertThat(plan())
                 .doesNotContainKey(key(MeshImport.SERVICE_ENTRIES, "portolan-import-web"));
 
@@ -452,6 +454,18 @@ class ImportPlannerTest {
                {'address': '10.3.0.0', 'locality': 'uk/zone-a/lon', 'ports': {'p80': 8080}, 'weight': 1}]}
 """)
                                 .node());
+
+        fleet.member("rome")
+                .addExporter(
+                        "rome",
+                        1,
+                        false,
+                        Optional.empty(),
+                        ExportFixture.HTTP,
+                        new ServicePort("new", "TCP", 90));
+        assertThat(plan())
+                .as("the exporters' ports differ")
+                .doesNotContainKey(key(MeshImport.SERVICE_ENTRIES, "portolan-import-web"));
     }
 
     @Test

@@ -61,7 +61,7 @@ class RouteReportsTest {
         makeReady("api");
         assertThat(report(INGRESS))
                 .get()
-                .matches(spec -> spec.readyEndpoints() == 1 && !spec.drained());
+                .matches(spec -> spec.readyEndpoints() == 2 && !spec.drained());
         assertThat(report(ROUTE)).as("no name leads to the Ingress any more").isEmpty();
     }
 
@@ -79,12 +79,14 @@ class RouteReportsTest {
         put(
                 GATEWAY,
                 "{'status': {'addresses': [{'value': '192.0.2.1'}, {'type': 'NamedAddress',"
-                    + " 'value': 'pool'}]}}");
+                        + " 'value': 'pool'}]}}");
         assertThat(
                         report(ROUTE)
                                 .filter(spec -> !spec.drained())
                                 .map(MemberService.Spec::gatewayAddresses))
                 .contains(List.of("192.0.2.1"));
+        put(ROUTE, route.replace("'web'", "'web', 'weight': 0"));
+        assertThat(report(ROUTE).map(MemberService.Spec::readyEndpoints)).contains(0);
         put(ROUTE, route.replace("True", "False"));
         assertThat(report(ROUTE)).isEmpty();
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 class SupplementPlannerTest {
     private static final Namespace SHOP = Namespace.of("shop");
@@ -120,10 +121,39 @@ class SupplementPlannerTest {
         IntStream.range(0, 11_000)
                 .forEach(i -> run(SHOP, "w" + i, "10.1." + i / 256 + "." + i % 256));
         admit("{'podSelector': {}}");
-        assertThat(settle()).hasSize(PeerSelectors.MAX_ADDRESSES);
+        assertThat(settle()).hasSize(10_000);
         admit(String.join(",", Collections.nCopies(20_000, "{'podSelector': {}}")));
         assertThat(settle()).isEmpty();
         assertThat(truncated).containsExactly("policy");
+    }
+
+    @Test
+    void thePoliciesOfANamespaceShareOneLimit() {
+        admit("{'podSelector': {}}");
+        List<Document> policies =
+                Stream.of("a", "b", "c")
+                        .map(name ->
+                                policy.edit(root -> root.withObject("/metadata").put("name", name)))
+                        .toList();
+
+        var plan =
+                planner.plan(
+                        new SupplementPlanner.Input(
+                                policies, Map.of(), Optional.of(pods), namespaces, 3));
+        assertThat(plan.truncated()).containsExactly("b", "c");
+        assertThat(plan.writes()).hasSize(2);
+
+        plan =
+                planner.plan(
+                        new SupplementPlanner.Input(
+                                policies.subList(2, 3),
+                                Map.of(),
+                                Optional.of(pods),
+                                namespaces,
+                                3));
+        assertThat(plan.writes().values())
+                .flatMap(write -> write.orElseThrow().node().findValuesAsText("cidr"))
+                .hasSize(2);
     }
 
     private void run(Namespace namespace, String app, String addresses) {
@@ -162,7 +192,8 @@ class SupplementPlannerTest {
                                 List.of(policy),
                                 Map.copyOf(live),
                                 Optional.of(Map.copyOf(pods)).filter(_ -> isObserved),
-                                Map.copyOf(namespaces)));
+                                Map.copyOf(namespaces),
+                                10_000));
         truncated.addAll(plan.truncated());
         return plan.writes();
     }

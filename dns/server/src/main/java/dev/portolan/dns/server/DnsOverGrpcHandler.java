@@ -34,6 +34,9 @@ final class DnsOverGrpcHandler implements Handler<HttpServerRequest> {
 
     @Override
     public void handle(HttpServerRequest request) {
+        // Vert.x would inflate a compressed message, and buffer one without an encoding, both
+        // without a limit.
+        request.headers().set("grpc-encoding", "identity");
         grpc.handle(request);
     }
 

@@ -103,7 +103,9 @@ public final class KeyRotation {
             String active = after.active().get();
             if (!localKeys.contains(active)) {
                 throw new EncryptionException(
-                        "the key file lacks the active key "
+                        "on "
+                                + self
+                                + ", the key file lacks the active key "
                                 + active
                                 + "; copy it from another node before this one restarts");
             }
