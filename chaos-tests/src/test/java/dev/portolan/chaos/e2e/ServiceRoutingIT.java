@@ -66,7 +66,21 @@ spec:
 {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: carts}}
 """;
 
-    private final LabFederation federation;
+    private static final String REFUSE_SUPPLEMENTS = """
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: no-supplements}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [networking.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [networkpolicies]}]}
+  validations: [{expression: "!object.metadata.name.contains('.portolan-')"}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: no-supplements}
+spec: {policyName: no-supplements, validationActions: [Deny]}
+""";
+
+private final LabFederation federation;
     private final LabKubectl control;
     private final LabKubectl alpha;
     private final LabKubectl beta;
@@ -170,7 +184,17 @@ spec:
         eventually(admitsOnlyTheFrontend);
         control.run("annotate", "networkpolicy/cartservice", "portolan.dev/remote-peers=false");
         eventually(() -> assertThat(beta.run("get", supplement, "--ignore-not-found")).isEmpty());
-        control.run("delete", "networkpolicies", "--all");
+        
+// A supplement that cannot follow its policy must go.
+alpha.apply(REFUSE_SUPPLEMENTS);
+cleanups.add(() -> alpha.attemptWithInput(REFUSE_SUPPLEMENTS, "delete", "-f", "-").success());
+String refused = "networkpolicy/redis-cart.portolan-beta";
+eventually(() -> assertThat(alpha.attempt("annotate", refused, "probe=1", "--dry-run=server").err()).contains("no-supplements"));
+control.run("patch", "networkpolicy/redis-cart", "--type=json", "-p", "[{op: replace, path: /spec/ingress/0/ports/0/port, value: 1}]");
+eventually(() -> assertThat(alpha.run("get", refused, "--ignore-not-found")).isEmpty());
+eventually(() -> assertThat(control.run("get", "events", "-A")).contains("RemotePeersRefused"));
+
+control.run("delete", "networkpolicies", "--all");
         eventually(() -> assertThat(beta.get("networkpolicies").items("items")).isEmpty());
     }
 

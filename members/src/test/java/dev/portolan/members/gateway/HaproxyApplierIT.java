@@ -1,5 +1,12 @@
 package dev.portolan.members.gateway;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import com.google.common.io.Closer;
+
+import org.junit.jupiter.params.ParameterizedClass;
+import java.net.NetworkInterface;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -61,8 +68,10 @@ import javax.net.ssl.SSLSocket;
  */
 @Tag("slow")
 @Timeout(120)
+@ParameterizedClass
+@ValueSource(strings = {"127.0.0.1", "::1"})
 class HaproxyApplierIT {
-    private static final String HOST = "127.0.0.1";
+    
     private static final String REFUSED = "refused";
     private static final CertificateIssuer ISSUER =
             new CertificateIssuer(
@@ -70,14 +79,20 @@ class HaproxyApplierIT {
     private static final TlsIdentity AUTHORITY = ISSUER.createAuthority("test");
 
     @TempDir private Path root;
+private final String host;
     private final List<Member> started = new ArrayList<>();
     private final List<GatewayPeers.Peer> peers = new ArrayList<>();
     private Member alpha;
     private Member beta;
     private Member gamma;
 
-    @BeforeEach
+    HaproxyApplierIT(String host) {
+this.host = host;
+}
+
+@BeforeEach
     void start() throws Exception {
+assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != null, "needs " + host);
         alpha = new Member("alpha");
         beta = new Member("beta");
         gamma = new Member("gamma");
@@ -179,7 +194,7 @@ class HaproxyApplierIT {
     @Test
     void aConnectionOutlastsRenewalsAndARefusedConfiguration() throws Exception {
         try (Socket open =
-                new Socket(InetAddress.getLoopbackAddress(), alpha.sockets.firstRoute())) {
+                new Socket(InetAddress.ofLiteral(host), alpha.sockets.firstRoute())) {
             assertThat(readLine(open)).isEqualTo("beta");
             for (Member member : started) {
                 member.renew();
@@ -210,14 +225,26 @@ class HaproxyApplierIT {
         assertThat(alpha.calls(5)).containsOnly("beta");
     }
 
-    private String callBeta(Optional<TlsIdentity> caller, String route) throws Exception {
+    @Test
+void onePodCannotTakeAllConnections() throws Exception {
+alpha.route(alpha.direct(1));
+try (var open = Closer.create()) {
+for (int i = 0; i < 2_048; i++) {
+assertThat(readLine(open.register(new Socket(InetAddress.ofLiteral(host), alpha.sockets.firstRoute())))).isEqualTo("alpha");
+}
+assertThat(alpha.calls(1)).containsOnly(REFUSED);
+}
+await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(alpha.calls(1)).containsOnly("alpha"));
+}
+
+private String callBeta(Optional<TlsIdentity> caller, String route) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLSv1.3");
         tls.init(
                 caller.map(identity -> identity.keyManagers().getKeyManagers()).orElse(null),
                 Pem.trustManagers("test", Pem.encode(AUTHORITY.leaf())).getTrustManagers(),
                 null);
         try (var socket =
-                (SSLSocket) tls.getSocketFactory().createSocket(HOST, beta.sockets.inbound())) {
+                (SSLSocket) tls.getSocketFactory().createSocket(host, beta.sockets.inbound())) {
             SSLParameters parameters = socket.getSSLParameters();
             // SNIHostName would refuse what an attacker sends.
             parameters.setServerNames(
@@ -245,13 +272,13 @@ class HaproxyApplierIT {
         private final Path directory;
         private final HaproxyConfig.Sockets sockets =
                 new HaproxyConfig.Sockets(
-                        List.of(HOST),
+                        List.of(host),
                         LoopbackPorts.allocate(),
                         LoopbackPorts.allocate(),
                         LoopbackPorts.allocate(),
                         1);
         private final ServerSocket service =
-                new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                new ServerSocket(0, 0, InetAddress.ofLiteral(host));
         private final HaproxyApplier applier;
         private Optional<Process> process = Optional.empty();
         private TlsIdentity identity = AUTHORITY;
@@ -267,7 +294,7 @@ class HaproxyApplierIT {
             renew();
             peers.add(
                     new GatewayPeers.Peer(
-                            this.name, "id-" + name, List.of(HOST + ":" + sockets.inbound())));
+                            this.name, "id-" + name, List.of(new HostPort(host, sockets.inbound()).toString())));
             started.add(this);
             Thread.startVirtualThread(this::serve);
         }
@@ -310,7 +337,7 @@ class HaproxyApplierIT {
         }
 
         Target direct(int weight) {
-            var address = new HostPort(HOST, service.getLocalPort());
+            var address = new HostPort(host, service.getLocalPort());
             return new Target(name, 0, weight, List.of(address, address), List.of());
         }
 
@@ -330,7 +357,7 @@ class HaproxyApplierIT {
                             List.of(
                                     new Inbound(
                                             "web",
-                                            new HostPort(HOST, service.getLocalPort()),
+                                            new HostPort(host, service.getLocalPort()),
                                             admitted)));
             applier.apply(
                     new GatewaySecret(
@@ -339,7 +366,7 @@ class HaproxyApplierIT {
                             Pem.encode(identity.leaf()) + Pem.encode(identity.key())),
                     new RouteMap()
                             .addService(routes)
-                            .addCaller(HOST, Namespace.of("shop"))
+                            .addCaller(host, Namespace.of("shop"))
                             .addPeers(view, Map.of(beta.name, 200, gamma.name, 20))
                             .entries());
         }
@@ -348,7 +375,7 @@ class HaproxyApplierIT {
             Multiset<String> answers = HashMultiset.create();
             while (answers.size() < count) {
                 try (var socket =
-                        new Socket(InetAddress.getLoopbackAddress(), sockets.firstRoute())) {
+                        new Socket(InetAddress.ofLiteral(host), sockets.firstRoute())) {
                     answers.add(readLine(socket));
                 }
             }
