@@ -66,7 +66,8 @@ spec:
 {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: carts}}
 """;
 
-    private static final String REFUSE_SUPPLEMENTS = """
+    private static final String REFUSE_SUPPLEMENTS =
+"""
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: no-supplements}
@@ -80,7 +81,7 @@ metadata: {name: no-supplements}
 spec: {policyName: no-supplements, validationActions: [Deny]}
 """;
 
-private final LabFederation federation;
+    private final LabFederation federation;
     private final LabKubectl control;
     private final LabKubectl alpha;
     private final LabKubectl beta;
@@ -184,17 +185,26 @@ private final LabFederation federation;
         eventually(admitsOnlyTheFrontend);
         control.run("annotate", "networkpolicy/cartservice", "portolan.dev/remote-peers=false");
         eventually(() -> assertThat(beta.run("get", supplement, "--ignore-not-found")).isEmpty());
-        
-// A supplement that cannot follow its policy must go.
-alpha.apply(REFUSE_SUPPLEMENTS);
-cleanups.add(() -> alpha.attemptWithInput(REFUSE_SUPPLEMENTS, "delete", "-f", "-").success());
-String refused = "networkpolicy/redis-cart.portolan-beta";
-eventually(() -> assertThat(alpha.attempt("annotate", refused, "probe=1", "--dry-run=server").err()).contains("no-supplements"));
-control.run("patch", "networkpolicy/redis-cart", "--type=json", "-p", "[{op: replace, path: /spec/ingress/0/ports/0/port, value: 1}]");
-eventually(() -> assertThat(alpha.run("get", refused, "--ignore-not-found")).isEmpty());
-eventually(() -> assertThat(control.run("get", "events", "-A")).contains("RemotePeersRefused"));
 
-control.run("delete", "networkpolicies", "--all");
+        // A supplement that cannot follow its policy must go.
+        alpha.apply(REFUSE_SUPPLEMENTS);
+        cleanups.add(
+                () -> alpha.attemptWithInput(REFUSE_SUPPLEMENTS, "delete", "-f", "-").success());
+        String refused = "networkpolicy/redis-cart.portolan-beta";
+        eventually(() ->
+                assertThat(alpha.attempt("annotate", refused, "probe=1", "--dry-run=server").err())
+                        .contains("no-supplements"));
+        control.run(
+                "patch",
+                "networkpolicy/redis-cart",
+                "--type=json",
+                "-p",
+                "[{op: replace, path: /spec/ingress/0/ports/0/port, value: 1}]");
+        eventually(() -> assertThat(alpha.run("get", refused, "--ignore-not-found")).isEmpty());
+        eventually(() ->
+                assertThat(control.run("get", "events", "-A")).contains("RemotePeersRefused"));
+
+        control.run("delete", "networkpolicies", "--all");
         eventually(() -> assertThat(beta.get("networkpolicies").items("items")).isEmpty());
     }
 
@@ -216,6 +226,15 @@ control.run("delete", "networkpolicies", "--all");
         assertThat(doctor(pod, "cart.routing:80").out())
                 .containsPattern("FAILED +export.*7070/TCP");
         assertThat(doctor("default/none", "cart.routing").out()).containsPattern("FAILED +pod");
+        assertThat(
+                        federation
+                                .portolan(
+                                        "doctor",
+                                        "beta",
+                                        "--member-kubeconfig="
+                                                + federation.memberKubeconfig("alpha"))
+                                .err())
+                .contains("another cluster");
 
         alpha.run(
                 "run",
@@ -232,6 +251,11 @@ control.run("delete", "networkpolicies", "--all");
 
     @Test
     void importsArePublishedForIstioAndLinkerd() {
+        cleanups.add(() -> setMesh("null"));
+        setMesh("Istio");
+        assertThat(federation.portolan("doctor", "alpha").out()).containsPattern("FAILED +mesh");
+        eventually(() -> assertThat(control.run("get", "events", "-A")).contains("serviceentries"));
+
         define(alpha, "serviceentries.networking.istio.io", "v1beta1", "ServiceEntry");
         define(alpha, "destinationrules.networking.istio.io", "v1beta1", "DestinationRule");
         define(alpha, "httproutes.policy.linkerd.io", "v1beta3", "HTTPRoute");
@@ -245,9 +269,7 @@ control.run("delete", "networkpolicies", "--all");
                 "--resource=" + types);
         cleanups.add(() -> alpha.run("delete", "clusterrole", "portolan:mesh"));
         alpha.run("label", "clusterrole", "portolan:mesh", "portolan.dev/aggregate-to-member=true");
-        cleanups.add(() -> setMesh("null"));
 
-        setMesh("Istio");
         eventually(() ->
                 assertThat(alpha.field("serviceentry/portolan-import-cart", "{.spec.endpoints}"))
                         .contains("/alpha", "/beta", podAddress(beta, "cartservice")));
@@ -290,6 +312,8 @@ kind: GlobalName
 metadata: {name: front}
 spec: {hostname: routing.lab.example, route: {kind: Ingress, name: front}, strategy: Failover, members: [{cluster: beta}, {cluster: alpha}]}
 """);
+        control.run(
+                "wait", "globalname/front", "--for=condition=ResolvedRefs=False", "--timeout=2m");
         Map.of(alpha, "192.0.2.1", beta, "192.0.2.2")
                 .forEach((member, address) -> {
                     member.run("create", "ingress", "front", "--default-backend=cart:7070");
@@ -299,6 +323,7 @@ spec: {hostname: routing.lab.example, route: {kind: Ingress, name: front}, strat
                             "{loadBalancer: {ingress: [{ip: " + address + "}]}}");
                 });
         awaitAnswer("192.0.2.2");
+        control.run("wait", "globalname/front", "--for=condition=ResolvedRefs", "--timeout=2m");
         beta.run(
                 "patch",
                 "ingress/front",

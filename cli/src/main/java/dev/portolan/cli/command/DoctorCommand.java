@@ -8,6 +8,7 @@ import dev.portolan.cli.join.DoctorFinding;
 import dev.portolan.cli.join.MemberDoctor;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
@@ -62,7 +63,8 @@ public final class DoctorCommand implements Callable<Integer> {
             names = "--to",
             paramLabel = "SERVICE.NAMESPACE[:PORT]",
             description =
-                    "The exported service that it calls. The port defaults to the first TCP port.")
+                    "The exported service that it calls. The port defaults to the first TCP port."
+                        + " Through gateways, the check takes 15 s longer.")
     private Optional<String> callee = Optional.empty();
 
     @Override
@@ -80,6 +82,9 @@ public final class DoctorCommand implements Callable<Integer> {
         Map<String, List<DoctorFinding>> findings;
         try (var control = server.connect();
                 ClusterClient admin = name.flatMap(access::open).orElse(null)) {
+            if (admin != null) {
+                requireSameCluster(new MemberRegistry(control).require(name.orElseThrow()), admin);
+            }
             findings =
                     caller.isPresent()
                             ? followCall(control, Optional.ofNullable(admin))
@@ -132,6 +137,19 @@ public final class DoctorCommand implements Callable<Integer> {
         MemberCluster member = new MemberRegistry(control).require(name.orElseThrow());
         return Map.of(
                 member.name().value(), new CallDoctor(control, member, pod, target).follow(admin));
+    }
+
+    private static void requireSameCluster(MemberCluster member, ClusterClient admin) {
+        String known = member.status().clusterId();
+        // The API server of a member that is not Ready may not answer, which the checks report.
+        if (member.isReady()
+                && !known.isEmpty()
+                && ClusterIdentities.readClusterId(admin.connection())
+                        .filter(id -> !id.equals(known))
+                        .isPresent()) {
+            throw new ClientException(
+                    "--member-kubeconfig names another cluster than the member " + member.name());
+        }
     }
 
     private static String text(Map<String, List<DoctorFinding>> findings) {

@@ -113,7 +113,12 @@ public final class CallDoctor {
             findings.add(
                     DoctorFinding.failed(
                             "pod",
-                            podKey + " does not run in " + member.name(),
+                            "the pod "
+                                    + podKey.namespace()
+                                    + "/"
+                                    + podKey.name()
+                                    + " does not run in "
+                                    + member.name(),
                             "name a running pod with --from NAMESPACE/POD"));
             return;
         }

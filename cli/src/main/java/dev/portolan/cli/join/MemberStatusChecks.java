@@ -5,9 +5,11 @@ import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.ServiceMesh;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.imports.MeshImport;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +53,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                                 member.spec().managedGateway().isPresent()
                                         ? checkGateway()
                                         : checkTraffic()));
+        member.spec().serviceMesh().map(this::checkMesh).ifPresent(findings::add);
         if (member.isAgentReady()) {
             findings.add(DoctorFinding.ok("agent", "its heartbeat is fresh"));
             findings.add(checkDns());
@@ -84,6 +87,23 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                         "CRDs",
                         "the member does not serve " + String.join(" and ", missing),
                         DoctorFinding.rejoinAdvice(member.name()));
+    }
+
+    private DoctorFinding checkMesh(ServiceMesh mesh) {
+        String unset = "remove spec.serviceMesh from the MemberCluster";
+        if (member.spec().managedGateway().isPresent()) {
+            return DoctorFinding.warning(
+                    "mesh",
+                    "the managed gateway carries the imports, so " + mesh + " gets none",
+                    unset);
+        }
+        String api = MeshImport.apiOf(mesh);
+        return member.lacksApi(api)
+                ? DoctorFinding.failed(
+                        "mesh",
+                        "the member does not serve " + api,
+                        "install " + mesh + ", or " + unset)
+                : DoctorFinding.ok("mesh", "the member serves " + api);
     }
 
     private DoctorFinding checkTraffic() {

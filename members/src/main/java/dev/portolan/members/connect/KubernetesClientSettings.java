@@ -147,8 +147,12 @@ public final class KubernetesClientSettings {
                         webSocket.setTrustOptions(trust);
                     });
             transport.forEach(change -> change.accept(http));
-            webSocket.setKeyCertOptions(http.getKeyCertOptions()).setSslEngineOptions(http.getSslEngineOptions()).setVerifyHost(http.isVerifyHost()).setProxyOptions(http.getProxyOptions());
-pool.setHttp2MaxSize(1);
+            webSocket
+                    .setKeyCertOptions(http.getKeyCertOptions())
+                    .setSslEngineOptions(http.getSslEngineOptions())
+                    .setVerifyHost(http.isVerifyHost())
+                    .setProxyOptions(http.getProxyOptions());
+            pool.setHttp2MaxSize(1);
         }
     }
 }

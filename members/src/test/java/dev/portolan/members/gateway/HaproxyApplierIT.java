@@ -1,20 +1,15 @@
 package dev.portolan.members.gateway;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import com.google.common.io.Closer;
-
-import org.junit.jupiter.params.ParameterizedClass;
-import java.net.NetworkInterface;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.io.Closer;
 
 import dev.portolan.discovery.gateway.HaproxyConfig;
 import dev.portolan.discovery.gateway.RouteMap;
@@ -38,11 +33,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -71,7 +69,7 @@ import javax.net.ssl.SSLSocket;
 @ParameterizedClass
 @ValueSource(strings = {"127.0.0.1", "::1"})
 class HaproxyApplierIT {
-    
+
     private static final String REFUSED = "refused";
     private static final CertificateIssuer ISSUER =
             new CertificateIssuer(
@@ -79,7 +77,7 @@ class HaproxyApplierIT {
     private static final TlsIdentity AUTHORITY = ISSUER.createAuthority("test");
 
     @TempDir private Path root;
-private final String host;
+    private final String host;
     private final List<Member> started = new ArrayList<>();
     private final List<GatewayPeers.Peer> peers = new ArrayList<>();
     private Member alpha;
@@ -87,12 +85,14 @@ private final String host;
     private Member gamma;
 
     HaproxyApplierIT(String host) {
-this.host = host;
-}
+        this.host = host;
+    }
 
-@BeforeEach
+    @BeforeEach
     void start() throws Exception {
-assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != null, "needs " + host);
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != null,
+                "needs " + host);
         alpha = new Member("alpha");
         beta = new Member("beta");
         gamma = new Member("gamma");
@@ -193,8 +193,7 @@ assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != nul
 
     @Test
     void aConnectionOutlastsRenewalsAndARefusedConfiguration() throws Exception {
-        try (Socket open =
-                new Socket(InetAddress.ofLiteral(host), alpha.sockets.firstRoute())) {
+        try (Socket open = new Socket(InetAddress.ofLiteral(host), alpha.sockets.firstRoute())) {
             assertThat(readLine(open)).isEqualTo("beta");
             for (Member member : started) {
                 member.renew();
@@ -226,18 +225,25 @@ assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != nul
     }
 
     @Test
-void onePodCannotTakeAllConnections() throws Exception {
-alpha.route(alpha.direct(1));
-try (var open = Closer.create()) {
-for (int i = 0; i < 2_048; i++) {
-assertThat(readLine(open.register(new Socket(InetAddress.ofLiteral(host), alpha.sockets.firstRoute())))).isEqualTo("alpha");
-}
-assertThat(alpha.calls(1)).containsOnly(REFUSED);
-}
-await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(alpha.calls(1)).containsOnly("alpha"));
-}
+    void onePodCannotTakeAllConnections() throws Exception {
+        alpha.route(alpha.direct(1));
+        try (var open = Closer.create()) {
+            for (int i = 0; i < 2_048; i++) {
+                assertThat(
+                                readLine(
+                                        open.register(
+                                                new Socket(
+                                                        InetAddress.ofLiteral(host),
+                                                        alpha.sockets.firstRoute()))))
+                        .isEqualTo("alpha");
+            }
+            assertThat(alpha.calls(1)).containsOnly(REFUSED);
+        }
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(alpha.calls(1)).containsOnly("alpha"));
+    }
 
-private String callBeta(Optional<TlsIdentity> caller, String route) throws Exception {
+    private String callBeta(Optional<TlsIdentity> caller, String route) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLSv1.3");
         tls.init(
                 caller.map(identity -> identity.keyManagers().getKeyManagers()).orElse(null),
@@ -277,8 +283,7 @@ private String callBeta(Optional<TlsIdentity> caller, String route) throws Excep
                         LoopbackPorts.allocate(),
                         LoopbackPorts.allocate(),
                         1);
-        private final ServerSocket service =
-                new ServerSocket(0, 0, InetAddress.ofLiteral(host));
+        private final ServerSocket service = new ServerSocket(0, 0, InetAddress.ofLiteral(host));
         private final HaproxyApplier applier;
         private Optional<Process> process = Optional.empty();
         private TlsIdentity identity = AUTHORITY;
@@ -294,7 +299,9 @@ private String callBeta(Optional<TlsIdentity> caller, String route) throws Excep
             renew();
             peers.add(
                     new GatewayPeers.Peer(
-                            this.name, "id-" + name, List.of(new HostPort(host, sockets.inbound()).toString())));
+                            this.name,
+                            "id-" + name,
+                            List.of(new HostPort(host, sockets.inbound()).toString())));
             started.add(this);
             Thread.startVirtualThread(this::serve);
         }
@@ -374,8 +381,7 @@ private String callBeta(Optional<TlsIdentity> caller, String route) throws Excep
         Multiset<String> calls(int count) throws IOException {
             Multiset<String> answers = HashMultiset.create();
             while (answers.size() < count) {
-                try (var socket =
-                        new Socket(InetAddress.ofLiteral(host), sockets.firstRoute())) {
+                try (var socket = new Socket(InetAddress.ofLiteral(host), sockets.firstRoute())) {
                     answers.add(readLine(socket));
                 }
             }

@@ -29,6 +29,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
      */
     public static final String MEMBER_CONDITION_PREFIX = "portolan.dev/FinishedOn.";
 
+    /** Helm 4 fails a hook whose deletion reaches it right behind the completion. */
+    private static final int MIN_TTL_SECONDS = 5;
+
     /** Returns true for Jobs and Pods, which never run again once they have finished. */
     public static boolean appliesTo(ResourceType type) {
         return type.equals(ResourceType.JOBS) || type.equals(ResourceType.PODS);
@@ -96,7 +99,11 @@ public record JobOutcome(boolean failed, String reason, String message) {
         try {
             return terminalCondition(job)
                     .map(condition -> Instant.parse(condition.path("lastTransitionTime").asText()))
-                    .map(end -> end.plusSeconds(job.at("spec", "ttlSecondsAfterFinished").asInt()));
+                    .map(end ->
+                            end.plusSeconds(
+                                    Math.max(
+                                            MIN_TTL_SECONDS,
+                                            job.at("spec", "ttlSecondsAfterFinished").asInt())));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

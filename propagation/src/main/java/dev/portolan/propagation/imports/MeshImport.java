@@ -8,6 +8,7 @@ import com.google.common.collect.Multimaps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.ServiceMesh;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
@@ -35,6 +36,7 @@ public final class MeshImport {
     static final ResourceType LINKERD_ROUTES = new ResourceType("policy.linkerd.io", "httproutes");
 
     private static final String ISTIO_VERSION = "networking.istio.io/v1beta1";
+    private static final String LINKERD_VERSION = "policy.linkerd.io/v1beta3";
     private static final Set<String> ISTIO_PROTOCOLS =
             Set.of("HTTP", "HTTP2", "HTTPS", "GRPC", "TLS");
 
@@ -57,6 +59,14 @@ public final class MeshImport {
                                         .path(ImportNames.SOURCE_CLUSTER)
                                         .asText());
         ports = service.resolution().ports().stream().filter(GatewayImport::isTcp).toList();
+    }
+
+    /** Returns a mesh's main kind, as {@code group/version/Kind}. */
+    public static String apiOf(ServiceMesh mesh) {
+        return switch (mesh) {
+            case Istio -> ISTIO_VERSION + "/ServiceEntry";
+            case Linkerd -> LINKERD_VERSION + "/HTTPRoute";
+        };
     }
 
     /** Returns the types of a member's mesh. */
@@ -245,7 +255,7 @@ public final class MeshImport {
                 ObjectNode route =
                         addSpec(
                                 LINKERD_ROUTES,
-                                "policy.linkerd.io/v1beta3",
+                                LINKERD_VERSION,
                                 "HTTPRoute",
                                 derivedName() + "." + port.port());
                 route.putArray("parentRefs").add(reference(derivedName(), port));

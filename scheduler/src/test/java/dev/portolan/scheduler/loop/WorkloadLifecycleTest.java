@@ -15,6 +15,8 @@ import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -91,14 +93,15 @@ class WorkloadLifecycleTest {
         assertThat(harness.replicasByCluster("web-job")).isEqualTo(Map.of("fra", 3));
     }
 
-    @Test
-    void aFinishedJobLosesItsPlacementAndExpires() {
+    @ParameterizedTest
+    @CsvSource({"60, 59", "0, 4"})
+    void aFinishedJobLosesItsPlacementAndExpires(int ttl, int keptSeconds) {
         Document job =
                 web.edit(root ->
                         root.put("apiVersion", "batch/v1")
                                 .put("kind", "Job")
                                 .withObject("/spec")
-                                .put("ttlSecondsAfterFinished", 60));
+                                .put("ttlSecondsAfterFinished", ttl));
         harness.apply(job).advanceTime(Duration.ofHours(1));
         assertThat(harness.findPlacement("web-job")).isPresent();
         assertThat(decider.requests.getLast().policy().spec().replicas().maxClusters()).isOne();
@@ -109,7 +112,8 @@ class WorkloadLifecycleTest {
                         root.withObject("/status")
                                 .set("conditions", Json.array(List.of(complete)))));
         assertThat(harness.findPlacement("web-job")).isEmpty();
-        assertThat(harness.advanceTime(Duration.ofSeconds(59)).stored("Job", "web")).isPresent();
+        assertThat(harness.advanceTime(Duration.ofSeconds(keptSeconds)).stored("Job", "web"))
+                .isPresent();
         assertThat(harness.advanceTime(Duration.ofSeconds(2)).stored("Job", "web")).isEmpty();
     }
 

@@ -61,7 +61,7 @@ spec:
                 observedGeneration: {type: integer, format: int64, description: The generation that was checked.}
                 conditions:
                   type: array
-                  description: The condition Accepted.
+                  description: The condition Accepted and, with a route, ResolvedRefs.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
