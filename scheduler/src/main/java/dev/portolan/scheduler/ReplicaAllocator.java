@@ -267,11 +267,10 @@ final class ReplicaAllocator {
         if (!context.isPlaced() || (hasCopy && !divided)) {
             return 0;
         }
-        int missing =
-                divided ? Math.max(0, admittedReplicas() - allocation.placed()) : Integer.MAX_VALUE;
+        int missing = Math.max(0, admittedReplicas() - allocation.placed());
         int unavailable = 0;
         for (int c : fallbackClusters()) {
-            int wanted = demands.countsDiffer() ? demands.replicas(c) : missing;
+            int wanted = divided && !demands.countsDiffer() ? missing : demands.replicas(c);
             int retained =
                     Math.min(wanted, Math.max(0, context.replicasOn(c) - allocation.share(c)));
             if (retained == 0 && demands.hasReplicas()) {

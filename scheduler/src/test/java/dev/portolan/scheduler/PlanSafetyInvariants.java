@@ -103,6 +103,9 @@ final class PlanSafetyInvariants {
         if (running > 0) {
             assertThat(decision.plan().clusters()).as("the last copy stays").isNotEmpty();
         }
+        if (decision.scenario().replicas() == 0) {
+            assertThat(decision.placed()).as("a scale-down to zero holds in every member").isZero();
+        }
         if (decision.isDivided()) {
             assertThat(decision.placed())
                     .as("running replicas are retained up to the desired count")

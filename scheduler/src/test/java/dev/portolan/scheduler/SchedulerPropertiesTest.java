@@ -115,8 +115,8 @@ final class SchedulerPropertiesTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                41905, 71334, 78934, 96637, 105006, 147853, 231624, 237798, 282565, 319053, 375425,
-                384693, 415436, 436011, 438224, 471728, 540022, 548403, 557885
+                2390, 41905, 71334, 78934, 96637, 105006, 147853, 231624, 237798, 282565, 319053,
+                375425, 384693, 415436, 436011, 438224, 471728, 540022, 548403, 557885
             })
     void invariantsHoldForRareScenarios(long seed) {
         new SchedulerInvariants(Scheduler.standard()).check(seed);
