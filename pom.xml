@@ -619,6 +619,21 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-xds</artifactId>
         <version>${grpc-java.version}</version>
+        <!-- A client for tests, which must not change the versions of the daemon's libraries. -->
+        <exclusions>
+          <exclusion>
+            <groupId>dev.cel</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-alts</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.auto.value</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.envoyproxy.controlplane</groupId>

@@ -55,7 +55,7 @@ final class DiscoveryStream {
     private final Predicate<ClusterName> isMember;
     private final ClientBudget budget;
     private final String address;
-    private final Context eventLoop = Vertx.currentContext();
+    private final Context eventLoop = Objects.requireNonNull(Vertx.currentContext());
     private final Map<String, Set<String>> namesByType = new HashMap<>();
     private final Map<String, ResourceStore.Subscription> watches = new HashMap<>();
     private final SequencedMap<Subject, List<Any>> unsent = new LinkedHashMap<>();
