@@ -64,7 +64,7 @@ public final class DoctorCommand implements Callable<Integer> {
             paramLabel = "SERVICE.NAMESPACE[:PORT]",
             description =
                     "The exported service that it calls. The port defaults to the first TCP port."
-                        + " Through gateways, the check takes 15 s longer.")
+                            + " Through gateways, the check takes 15 s longer.")
     private Optional<String> callee = Optional.empty();
 
     @Override

@@ -225,6 +225,7 @@ class HaproxyApplierIT {
     }
 
     @Test
+    @Tag("long")
     void onePodCannotTakeAllConnections() throws Exception {
         alpha.route(alpha.direct(1));
         try (var open = Closer.create()) {

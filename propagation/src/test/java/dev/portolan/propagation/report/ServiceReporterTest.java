@@ -66,7 +66,7 @@ class ServiceReporterTest {
         create(
                 new ResourceKey(ResourceType.GLOBAL_NAMES, SHOP, "www"),
                 "{'hostname': 'shop.example.org', 'route': {'kind': 'Ingress', 'name':"
-                    + " 'www.shop'}}");
+                        + " 'www.shop'}}");
         create(REPORT, Json.tree(OBSERVED.withGatewayAddresses(List.of("192.0.2.1"))).toString());
         driver =
                 new VirtualTimeDriver(

@@ -178,8 +178,8 @@ public final class GlobalNameStatusController implements Reconciler<ResourceKey>
                                 found
                                         ? "a member gives the route an address"
                                         : "no member has this route with the address of a load"
-                                              + " balancer; check spec.route, and the route's"
-                                              + " status in the members",
+                                                + " balancer; check spec.route, and the route's"
+                                                + " status in the members",
                                 now)));
         ObjectNode status =
                 Json.tree(new Status(content.at("metadata", "generation").asLong(), conditions));

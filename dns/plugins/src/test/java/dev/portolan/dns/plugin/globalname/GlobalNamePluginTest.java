@@ -284,8 +284,8 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
                             SHOP,
                             "ingresses:front." + member,
 """
-{"metadata": {"namespace": "shop"}, "spec": {"service": "ingresses:front", "cluster": "%s",
- "gatewayAddresses": [%s], "endpoints": [{"address": "lb.example.net", "ready": true}]}}
+"spec": {"service": "ingresses:front", "cluster": "%s",
+ "gatewayAddresses": [%s], "endpoints": [{"address": "lb.example.net", "ready": true}]}
 """
                                     .formatted(member, address));
                 });
@@ -294,9 +294,8 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
                 SHOP,
                 "front",
 """
-{"metadata": {"namespace": "shop", "name": "front"},
- "spec": {"hostname": "shop.example.org", "route": {"kind": "Ingress", "name": "front"},
-          "strategy": "Failover", "members": [{"cluster": "fra"}, {"cluster": "lon"}]}}
+"spec": {"hostname": "shop.example.org", "route": {"kind": "Ingress", "name": "front"},
+          "strategy": "Failover", "members": [{"cluster": "fra"}, {"cluster": "lon"}]}
 """);
 
         assertThat(lastOctets("shop.example.org.", "10.1.1.1")).containsExactly(2);
