@@ -176,15 +176,15 @@ final class GatewayTestbed {
     /** Starts a further HAProxy with one {@code listen} section. */
     void listen(String name, String... lines) throws IOException {
         String config =
-"""
-global
-  maxconn 4000
-defaults
-  timeout connect 3s
-  timeout client 1h
-  timeout server 1h
-listen main
-"""
+                """
+                global
+                  maxconn 4000
+                defaults
+                  timeout connect 3s
+                  timeout client 1h
+                  timeout server 1h
+                listen main
+                """
                         + String.join("\n", lines)
                         + "\n";
         start(

@@ -123,12 +123,12 @@ public final class TrafficSuite implements BenchmarkSuite {
                     "POST",
                     SLICES,
                     "application/yaml",
-"""
-metadata: {name: s%1$d, labels: {kubernetes.io/service-name: s%1$d}}
-addressType: IPv4
-ports: [{port: 80}]
-endpoints: [{addresses: [10.1.0.1]}]
-"""
+                    """
+                    metadata: {name: s%1$d, labels: {kubernetes.io/service-name: s%1$d}}
+                    addressType: IPv4
+                    ports: [{port: 80}]
+                    endpoints: [{addresses: [10.1.0.1]}]
+                    """
                             .formatted(i));
             exporter.send(
                     "POST",

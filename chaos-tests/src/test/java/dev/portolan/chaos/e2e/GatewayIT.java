@@ -56,20 +56,20 @@ class GatewayIT {
             """;
 
     private static final String POSTGRES =
-"""
-apiVersion: v1
-kind: Pod
-metadata: {name: db-0, labels: {app: db}}
-spec:
-  hostname: db-0
-  subdomain: db
-  containers: [{name: main, image: "localhost/postgres:15", args: [postgres, -c, wal_level=logical], volumeMounts: [{name: data, mountPath: /var/lib/postgresql}]}]
-  volumes: [{name: data, emptyDir: {}}]
----
-{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
----
-{apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: db}}
-""";
+            """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: db-0, labels: {app: db}}
+            spec:
+              hostname: db-0
+              subdomain: db
+              containers: [{name: main, image: "localhost/postgres:15", args: [postgres, -c, wal_level=logical], volumeMounts: [{name: data, mountPath: /var/lib/postgresql}]}]
+              volumes: [{name: data, emptyDir: {}}]
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
+            ---
+            {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: db}}
+            """;
 
     private final LabFederation federation;
     private final LabKubectl alpha;
@@ -200,15 +200,15 @@ spec:
                 .control()
                 .in(NAMESPACE)
                 .apply(
-"""
-apiVersion: v1
-kind: Namespace
-metadata: {name: gateways}
----
-{apiVersion: portolan.dev/v1alpha1, kind: ZoneDelegation, metadata: {name: public}, spec: {zone: public.lab.example, namespaces: [gateways]}}
----
-{apiVersion: portolan.dev/v1alpha1, kind: GlobalName, metadata: {name: public}, spec: {hostname: public.lab.example, service: public}}
-""");
+                        """
+                        apiVersion: v1
+                        kind: Namespace
+                        metadata: {name: gateways}
+                        ---
+                        {apiVersion: portolan.dev/v1alpha1, kind: ZoneDelegation, metadata: {name: public}, spec: {zone: public.lab.example, namespaces: [gateways]}}
+                        ---
+                        {apiVersion: portolan.dev/v1alpha1, kind: GlobalName, metadata: {name: public}, spec: {hostname: public.lab.example, service: public}}
+                        """);
 
         eventually(() ->
                 assertThat(

@@ -33,53 +33,53 @@ class ServiceRoutingIT {
     private static final String DOMAIN = ".routing.svc.clusterset.local.";
 
     private static final String WORKLOAD =
-"""
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: %1$s}
-spec:
-  selector: {matchLabels: {app: %1$s}}
-  template:
-    metadata: {labels: {app: %1$s}}
-    spec:
-      terminationGracePeriodSeconds: 1
-      containers: [{name: main, image: "busybox:1", command: [sh, -c, "echo %1$s >/tmp/index.html; exec httpd -fv -h /tmp -p 7070"]}]
----
-""";
+            """
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: %1$s}
+            spec:
+              selector: {matchLabels: {app: %1$s}}
+              template:
+                metadata: {labels: {app: %1$s}}
+                spec:
+                  terminationGracePeriodSeconds: 1
+                  containers: [{name: main, image: "busybox:1", command: [sh, -c, "echo %1$s >/tmp/index.html; exec httpd -fv -h /tmp -p 7070"]}]
+            ---
+            """;
 
     private static final String SERVICES =
-"""
-apiVersion: portolan.dev/v1alpha1
-kind: PlacementPolicy
-metadata: {name: all}
-spec:
-  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: v1, kind: Service}, {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}]
-  clusterAffinity: {clusterNames: [alpha, beta]}
-  replicas: {mode: Duplicate}
----
-{apiVersion: v1, kind: Service, metadata: {name: cart}, spec: {selector: {app: cartservice}, ports: [{name: http, port: 7070}, {name: closed, port: 7071}]}}
----
-{apiVersion: v1, kind: Service, metadata: {name: carts}, spec: {selector: {app: cartservice}, clusterIP: None, ports: [{port: 7070}]}}
----
-{apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: cart}}
----
-{apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: carts}}
-""";
+            """
+            apiVersion: portolan.dev/v1alpha1
+            kind: PlacementPolicy
+            metadata: {name: all}
+            spec:
+              resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: v1, kind: Service}, {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}]
+              clusterAffinity: {clusterNames: [alpha, beta]}
+              replicas: {mode: Duplicate}
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: cart}, spec: {selector: {app: cartservice}, ports: [{name: http, port: 7070}, {name: closed, port: 7071}]}}
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: carts}, spec: {selector: {app: cartservice}, clusterIP: None, ports: [{port: 7070}]}}
+            ---
+            {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: cart}}
+            ---
+            {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: carts}}
+            """;
 
     private static final String REFUSE_SUPPLEMENTS =
-"""
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata: {name: no-supplements}
-spec:
-  matchConstraints: {resourceRules: [{apiGroups: [networking.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [networkpolicies]}]}
-  validations: [{expression: "!object.metadata.name.contains('.portolan-')"}]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata: {name: no-supplements}
-spec: {policyName: no-supplements, validationActions: [Deny]}
-""";
+            """
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingAdmissionPolicy
+            metadata: {name: no-supplements}
+            spec:
+              matchConstraints: {resourceRules: [{apiGroups: [networking.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [networkpolicies]}]}
+              validations: [{expression: "!object.metadata.name.contains('.portolan-')"}]
+            ---
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingAdmissionPolicyBinding
+            metadata: {name: no-supplements}
+            spec: {policyName: no-supplements, validationActions: [Deny]}
+            """;
 
     private final LabFederation federation;
     private final LabKubectl control;
@@ -301,17 +301,17 @@ spec: {policyName: no-supplements, validationActions: [Deny]}
         define(beta, "httproutes.gateway.networking.k8s.io", "v1", "HTTPRoute");
         cleanups.add(() -> control.run("delete", "zonedelegation/routing"));
         control.apply(
-"""
-apiVersion: portolan.dev/v1alpha1
-kind: ZoneDelegation
-metadata: {name: routing}
-spec: {zone: routing.lab.example, namespaces: [routing]}
----
-apiVersion: portolan.dev/v1alpha1
-kind: GlobalName
-metadata: {name: front}
-spec: {hostname: routing.lab.example, route: {kind: Ingress, name: front}, strategy: Failover, members: [{cluster: beta}, {cluster: alpha}]}
-""");
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: ZoneDelegation
+                metadata: {name: routing}
+                spec: {zone: routing.lab.example, namespaces: [routing]}
+                ---
+                apiVersion: portolan.dev/v1alpha1
+                kind: GlobalName
+                metadata: {name: front}
+                spec: {hostname: routing.lab.example, route: {kind: Ingress, name: front}, strategy: Failover, members: [{cluster: beta}, {cluster: alpha}]}
+                """);
         control.run(
                 "wait", "globalname/front", "--for=condition=ResolvedRefs=False", "--timeout=2m");
         Map.of(alpha, "192.0.2.1", beta, "192.0.2.2")
@@ -332,17 +332,17 @@ spec: {hostname: routing.lab.example, route: {kind: Ingress, name: front}, strat
         awaitAnswer("192.0.2.1");
 
         beta.apply(
-"""
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: edge}
-spec: {gatewayClassName: any, listeners: [{name: http, port: 80, protocol: HTTP}]}
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: {name: front}
-spec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: cart, port: 7070}]}]}
-""");
+                """
+                apiVersion: gateway.networking.k8s.io/v1
+                kind: Gateway
+                metadata: {name: edge}
+                spec: {gatewayClassName: any, listeners: [{name: http, port: 80, protocol: HTTP}]}
+                ---
+                apiVersion: gateway.networking.k8s.io/v1
+                kind: HTTPRoute
+                metadata: {name: front}
+                spec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: cart, port: 7070}]}]}
+                """);
         setStatus(beta, "gateway/edge", "{addresses: [{value: 192.0.2.3}]}");
         setStatus(
                 beta,
@@ -382,17 +382,17 @@ spec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: cart, port: 707
                 Optional.ofNullable(System.getProperty("portolan.crds"))
                         .map(directory -> LabFederation.read(Path.of(directory, name + ".yaml")))
                         .orElse(
-"""
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata: {name: %s, annotations: {api-approved.kubernetes.io: unapproved}}
-spec:
-  group: %s
-  scope: Namespaced
-  names: {plural: %s, kind: %s}
-  versions:
-    - {name: %s, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-"""
+                                """
+                                apiVersion: apiextensions.k8s.io/v1
+                                kind: CustomResourceDefinition
+                                metadata: {name: %s, annotations: {api-approved.kubernetes.io: unapproved}}
+                                spec:
+                                  group: %s
+                                  scope: Namespaced
+                                  names: {plural: %s, kind: %s}
+                                  versions:
+                                    - {name: %s, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+                                """
                                         .formatted(name, parts[1], parts[0], kind, version));
         member.attemptWithInput(definition, "create", "-f", "-").success();
         cleanups.add(() -> member.run("delete", "crd", name));

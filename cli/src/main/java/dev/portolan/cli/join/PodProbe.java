@@ -24,22 +24,22 @@ record PodProbe(Set<String> observations) {
 
     /** Uses what the image has of getent, nslookup, bash and BusyBox. */
     private static final String SCRIPT =
-"""
-exec 2>&1
-has() { command -v "$1" >/dev/null; }
-if has getent; then
-    getent hosts "$1" >/dev/null && echo resolved || { echo unresolved; exit; }
-elif has nslookup; then
-    nslookup "$1" 2>&1 | grep -q '^Name:' && echo resolved || { echo unresolved; exit; }
-fi
-hold='start=$(date +%s); echo connected >&2; read -r -t '$3' -n 1 byte && exit; open=$(($(date +%s) - start))
+            """
+            exec 2>&1
+            has() { command -v "$1" >/dev/null; }
+            if has getent; then
+                getent hosts "$1" >/dev/null && echo resolved || { echo unresolved; exit; }
+            elif has nslookup; then
+                nslookup "$1" 2>&1 | grep -q '^Name:' && echo resolved || { echo unresolved; exit; }
+            fi
+            hold='start=$(date +%s); echo connected >&2; read -r -t '$3' -n 1 byte && exit; open=$(($(date +%s) - start))
                 [ $open -ge '$3' ] || { [ $open -le 4 ] && echo closed || echo closed-late; } >&2'
-if has timeout && has bash; then
-    echo tried; timeout $(($3 + 7)) bash -c 'exec <"/dev/tcp/$0/$1" || exit;'"$hold" "$1" "$2"
-elif has busybox; then
-    echo tried; busybox nc -w 7 "$1" "$2" -e busybox sh -c "$hold"
-fi
-""";
+            if has timeout && has bash; then
+                echo tried; timeout $(($3 + 7)) bash -c 'exec <"/dev/tcp/$0/$1" || exit;'"$hold" "$1" "$2"
+            elif has busybox; then
+                echo tried; busybox nc -w 7 "$1" "$2" -e busybox sh -c "$hold"
+            fi
+            """;
 
     /**
      * Runs the probe in the pod's first container.

@@ -323,11 +323,11 @@ class XdsIT {
                 ResourceType.MEMBER_CLUSTERS,
                 "",
                 name,
-"""
-{'spec': {'endpoint': 'https://x:1', 'podNetwork': 'blue'},
- 'status': {'conditions': [{'type': 'Ready', 'status': '%s', 'lastTransitionTime': '2026-01-01T00:00:00Z'}],
-            'latency': [{'to': 'fra', 'p50Millis': %d, 'p99Millis': 500, 'samples': 9, 'measuredAt': '2026-01-01T00:00:00Z'}]}}
-"""
+                """
+                {'spec': {'endpoint': 'https://x:1', 'podNetwork': 'blue'},
+                 'status': {'conditions': [{'type': 'Ready', 'status': '%s', 'lastTransitionTime': '2026-01-01T00:00:00Z'}],
+                            'latency': [{'to': 'fra', 'p50Millis': %d, 'p99Millis': 500, 'samples': 9, 'measuredAt': '2026-01-01T00:00:00Z'}]}}
+                """
                         .formatted(ready ? "True" : "False", millisToFra));
     }
 
@@ -336,10 +336,10 @@ class XdsIT {
                 ResourceType.MEMBER_SERVICES,
                 "shop",
                 "cart." + member,
-"""
-{'spec': {'service': 'cart', 'cluster': '%s', 'clusterIps': ['10.96.0.1'], 'ports': [{'name': 'grpc', 'protocol': 'TCP', 'port': 7070}],
-          'targetPorts': [{'name': 'grpc', 'protocol': 'TCP', 'port': %d}], 'endpoints': %s}}
-"""
+                """
+                {'spec': {'service': 'cart', 'cluster': '%s', 'clusterIps': ['10.96.0.1'], 'ports': [{'name': 'grpc', 'protocol': 'TCP', 'port': 7070}],
+                          'targetPorts': [{'name': 'grpc', 'protocol': 'TCP', 'port': %d}], 'endpoints': %s}}
+                """
                         .formatted(
                                 member,
                                 Objects.requireNonNull(pods.get(member)).getPort(),

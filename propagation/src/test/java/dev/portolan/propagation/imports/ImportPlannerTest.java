@@ -447,12 +447,12 @@ class ImportPlannerTest {
         assertThat(find(MeshImport.SERVICE_ENTRIES, "portolan-import-web").at("spec"))
                 .isEqualTo(
                         MemberTestManifests.json(
-"""
-{'hosts': ['web.shop.svc.clusterset.local'], 'addresses': ['10.96.0.7'], 'location': 'MESH_INTERNAL', 'resolution': 'STATIC',
- 'ports': [{'name': 'p80', 'number': 80, 'protocol': 'HTTP'}],
- 'endpoints': [{'address': '192.0.2.6', 'locality': 'dublin/unknown/dublin', 'ports': {'p80': 80}, 'weight': 3},
-               {'address': '10.3.0.0', 'locality': 'uk/zone-a/lon', 'ports': {'p80': 8080}, 'weight': 1}]}
-""")
+                                        """
+                                        {'hosts': ['web.shop.svc.clusterset.local'], 'addresses': ['10.96.0.7'], 'location': 'MESH_INTERNAL', 'resolution': 'STATIC',
+                                         'ports': [{'name': 'p80', 'number': 80, 'protocol': 'HTTP'}],
+                                         'endpoints': [{'address': '192.0.2.6', 'locality': 'dublin/unknown/dublin', 'ports': {'p80': 80}, 'weight': 3},
+                                                       {'address': '10.3.0.0', 'locality': 'uk/zone-a/lon', 'ports': {'p80': 8080}, 'weight': 1}]}
+                                        """)
                                 .node());
 
         fleet.member("rome")

@@ -46,10 +46,10 @@ class RouteReportsTest {
     void anIngressServesWithOneReadyBackendAndIsPreferredWithAll() {
         put(
                 INGRESS,
-"""
-{'spec': {'defaultBackend': {'service': {'name': 'web'}}, 'rules': [{'http': {'paths': [{'backend': {'service': {'name': 'api'}}}]}}]},
- 'status': {'loadBalancer': {'ingress': [{'hostname': 'lb.example.org'}]}}}
-""");
+                """
+                {'spec': {'defaultBackend': {'service': {'name': 'web'}}, 'rules': [{'http': {'paths': [{'backend': {'service': {'name': 'api'}}}]}}]},
+                 'status': {'loadBalancer': {'ingress': [{'hostname': 'lb.example.org'}]}}}
+                """);
         assertThat(report(INGRESS).map(MemberService.Spec::loadBalancerHosts))
                 .contains(List.of("lb.example.org"));
         assertThat(report(INGRESS).map(MemberService.Spec::readyEndpoints)).contains(0);
@@ -68,10 +68,10 @@ class RouteReportsTest {
     @Test
     void aRouteFollowsTheGatewayThatAcceptsIt() {
         String route =
-"""
-{'spec': {'rules': [{'backendRefs': [{'name': 'web'}, {'name': 'old', 'weight': 0}]}]},
- 'status': {'parents': [{'parentRef': {'namespace': 'infra', 'name': 'edge'}, 'conditions': [{'type': 'Accepted', 'status': 'True'}]}]}}
-""";
+                """
+                {'spec': {'rules': [{'backendRefs': [{'name': 'web'}, {'name': 'old', 'weight': 0}]}]},
+                 'status': {'parents': [{'parentRef': {'namespace': 'infra', 'name': 'edge'}, 'conditions': [{'type': 'Accepted', 'status': 'True'}]}]}}
+                """;
         put(ROUTE, route);
         makeReady("web");
         assertThat(report(ROUTE)).isEmpty();

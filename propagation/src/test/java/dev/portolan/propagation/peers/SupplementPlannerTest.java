@@ -52,14 +52,14 @@ class SupplementPlannerTest {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-"""
-{'podSelector': {'matchLabels': {'app': 'web'}}}                          | 10.0.0.1/32
-{'podSelector': {}}                                                       | 10.0.0.1/32 10.0.0.2/32
-{'namespaceSelector': {'matchLabels': {'team': 'ops'}}}                   | 10.0.0.3/32
-{'namespaceSelector': {}, 'podSelector': {'matchLabels': {'app': 'web'}}} | 10.0.0.1/32 10.0.0.3/32
-{'podSelector': {'matchLabels': {'app': 'none'}}}                         | ``
-{'ipBlock': {'cidr': '10.0.0.0/8'}}                                       | ``
-""")
+                    """
+                    {'podSelector': {'matchLabels': {'app': 'web'}}}                          | 10.0.0.1/32
+                    {'podSelector': {}}                                                       | 10.0.0.1/32 10.0.0.2/32
+                    {'namespaceSelector': {'matchLabels': {'team': 'ops'}}}                   | 10.0.0.3/32
+                    {'namespaceSelector': {}, 'podSelector': {'matchLabels': {'app': 'web'}}} | 10.0.0.1/32 10.0.0.3/32
+                    {'podSelector': {'matchLabels': {'app': 'none'}}}                         | ``
+                    {'ipBlock': {'cidr': '10.0.0.0/8'}}                                       | ``
+                    """)
     void selectorsMatchAsInOneCluster(String peer, String expected) {
         admit(peer);
 
@@ -71,21 +71,20 @@ class SupplementPlannerTest {
     void keepsPortsAndDirectionsAndWritesNoRuleWithoutPeers() {
         run(SHOP, "db", "10.0.0.2,fd00::2");
         setSpec(
-"""
-{'podSelector': {'matchLabels': {'app': 'web'}}, 'policyTypes': ['Egress'], 'ingress': [{'from': [{'podSelector': {}}]}],
- 'egress': [{'to': [{'podSelector': {'matchLabels': {'app': 'none'}}}]},
-            {'to': [{'podSelector': {'matchLabels': {'app': 'db'}}}], 'ports': [{'port': 5432}]}]}
-""");
+                """
+                {'podSelector': {'matchLabels': {'app': 'web'}}, 'policyTypes': ['Egress'], 'ingress': [{'from': [{'podSelector': {}}]}],
+                 'egress': [{'to': [{'podSelector': {'matchLabels': {'app': 'none'}}}]},
+                            {'to': [{'podSelector': {'matchLabels': {'app': 'db'}}}], 'ports': [{'port': 5432}]}]}
+                """);
 
         assertThat(settle()).hasSize(2);
         assertThat(live.values())
                 .map(supplement -> supplement.at("spec"))
                 .containsExactly(
-                        json(
-"""
-{'podSelector': {'matchLabels': {'app': 'web'}}, 'policyTypes': ['Egress'],
- 'egress': [{'to': [{'ipBlock': {'cidr': '10.0.0.2/32'}}, {'ipBlock': {'cidr': 'fd00::2/128'}}], 'ports': [{'port': 5432}]}]}
-""")
+                        json("""
+                        {'podSelector': {'matchLabels': {'app': 'web'}}, 'policyTypes': ['Egress'],
+                         'egress': [{'to': [{'ipBlock': {'cidr': '10.0.0.2/32'}}, {'ipBlock': {'cidr': 'fd00::2/128'}}], 'ports': [{'port': 5432}]}]}
+                        """)
                                 .node());
     }
 

@@ -283,20 +283,20 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
                             ResourceType.MEMBER_SERVICES,
                             SHOP,
                             "ingresses:front." + member,
-"""
-"spec": {"service": "ingresses:front", "cluster": "%s",
- "gatewayAddresses": [%s], "endpoints": [{"address": "lb.example.net", "ready": true}]}
-"""
+                            """
+                            "spec": {"service": "ingresses:front", "cluster": "%s",
+                             "gatewayAddresses": [%s], "endpoints": [{"address": "lb.example.net", "ready": true}]}
+                            """
                                     .formatted(member, address));
                 });
         put(
                 ResourceType.GLOBAL_NAMES,
                 SHOP,
                 "front",
-"""
-"spec": {"hostname": "shop.example.org", "route": {"kind": "Ingress", "name": "front"},
-          "strategy": "Failover", "members": [{"cluster": "fra"}, {"cluster": "lon"}]}
-""");
+                """
+                "spec": {"hostname": "shop.example.org", "route": {"kind": "Ingress", "name": "front"},
+                          "strategy": "Failover", "members": [{"cluster": "fra"}, {"cluster": "lon"}]}
+                """);
 
         assertThat(lastOctets("shop.example.org.", "10.1.1.1")).containsExactly(2);
         assertThat(builder.build(new Revision(revision)).size()).as("exported services").isZero();
