@@ -36,6 +36,12 @@
       <artifactId>api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-model</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

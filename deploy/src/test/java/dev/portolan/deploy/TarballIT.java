@@ -166,6 +166,8 @@ class TarballIT {
                                 .map(hash -> hash.path("content").asText()))
                 .hasSameElementsAs(shipped);
         assertThat(sbom.findValuesAsText("name")).contains("openjdk", "picocli", "atomix-raft");
+        assertThat(sbom.findValuesAsText("purl"))
+                .anyMatch(purl -> purl.matches("pkg:maven/io.envoyproxy.controlplane/api@\\d.*"));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.portolan.xds;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -28,6 +31,9 @@ final class EndpointReconciler implements Reconciler<EndpointWatches.Key> {
 
     /** Written only by {@link #observe}. */
     private volatile PersistentMap<ClusterName, MemberCluster> members = PersistentMap.empty();
+
+    /** The services that each member reports, by its name. Used only by {@link #observe}. */
+    private final SetMultimap<String, ServiceRef> reported = HashMultimap.create();
 
     private EndpointReconciler(ResourceStore store, EndpointWatches watches) {
         this.store = store;
@@ -60,8 +66,16 @@ final class EndpointReconciler implements Reconciler<EndpointWatches.Key> {
         ResourceKey key = event.object().key();
         if (!key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             // A MemberService is named SERVICE.MEMBER.
-            watches.keysOf(new ServiceRef(key.namespace(), key.name().split("\\.", 2)[0]))
-                    .forEach(enqueue);
+            String[] parts = key.name().split("\\.", 2);
+            var service = new ServiceRef(key.namespace(), parts[0]);
+            if (key.type().equals(ResourceType.MEMBER_SERVICES) && parts.length == 2) {
+                if (event.type() == WatchEvent.Type.DELETED) {
+                    reported.remove(parts[1], service);
+                } else {
+                    reported.put(parts[1], service);
+                }
+            }
+            watches.keysOf(service).forEach(enqueue);
             return;
         }
         var name = new ClusterName(key.name());
@@ -71,11 +85,12 @@ final class EndpointReconciler implements Reconciler<EndpointWatches.Key> {
                         ? members.without(name)
                         : members.with(name, MemberCluster.read(event.object().content()));
         if (!before.equals(members.find(name).map(EndpointReconciler::fieldsOf))) {
-            watches.keys().forEach(enqueue);
+            watches.keysOf(name).forEach(enqueue);
+            reported.get(key.name()).forEach(service -> watches.keysOf(service).forEach(enqueue));
         }
     }
 
-    /** Returns all of a member that routes depend on. */
+    /** Returns all of a member that the routes from and to it depend on. */
     private static List<Object> fieldsOf(MemberCluster member) {
         return List.of(
                 member.spec(),

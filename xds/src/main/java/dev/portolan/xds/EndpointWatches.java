@@ -1,6 +1,8 @@
 package dev.portolan.xds;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import com.google.protobuf.Any;
 
@@ -43,6 +45,9 @@ final class EndpointWatches {
     /** Guarded by this. */
     private final Table<ServiceRef, Key, Watch> watches = HashBasedTable.create();
 
+    /** Guarded by this. */
+    private final SetMultimap<ClusterName, Key> byCaller = HashMultimap.create();
+
     /** The new keys in the work queue, even if their clients have gone. */
     private final Set<Key> unbuilt = ConcurrentHashMap.newKeySet();
 
@@ -60,7 +65,7 @@ final class EndpointWatches {
         Watch watch;
         boolean isNew;
         synchronized (this) {
-            isNew = !watches.contains(service, key);
+            isNew = byCaller.put(key.caller(), key);
             watch = watches.row(service).computeIfAbsent(key, _ -> new Watch());
             watch.listeners.add(listener);
             watch.endpoints.ifPresent(listener);
@@ -73,6 +78,7 @@ final class EndpointWatches {
             synchronized (this) {
                 if (watch.listeners.remove(listener) && watch.listeners.isEmpty()) {
                     watches.remove(service, key);
+                    byCaller.remove(key.caller(), key);
                 }
             }
         };
@@ -86,8 +92,12 @@ final class EndpointWatches {
         return subscription;
     }
 
-    synchronized List<Key> keys() {
-        return watches.cellSet().stream().map(Table.Cell::getColumnKey).toList();
+    private synchronized List<Key> keys() {
+        return List.copyOf(byCaller.values());
+    }
+
+    synchronized List<Key> keysOf(ClusterName caller) {
+        return List.copyOf(byCaller.get(caller));
     }
 
     synchronized List<Key> keysOf(ServiceRef service) {

@@ -110,10 +110,25 @@ final class GatewayTestbed {
                                                 "member", member.server().kubeconfig().toYaml())
                                         .clientSettings()),
                         TIMEOUT);
-        var api = new KubernetesAgentApi(connection);
-        api.writeStatus(new AgentStatus(new Gateway(address, 1), "", Optional.empty()));
+        startGateway(connection, address);
+        BenchmarkPoller.untilTrue(
+                TIMEOUT,
+                Duration.ofSeconds(1),
+                "the gateway's report",
+                () ->
+                        daemon.api()
+                                .find(SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name())
+                                .map(MemberCluster::read)
+                                .flatMap(MemberCluster::gatewayStatus)
+                                .isPresent());
+        return connection;
+    }
 
-        Path files = Files.createDirectory(directory.resolve("gateway-" + member.name()));
+    private void startGateway(MemberConnection connection, String address) throws IOException {
+        var api = new KubernetesAgentApi(connection);
+        api.writeStatus(new AgentStatus(new Gateway(address, 1), "", false, Optional.empty()));
+
+        Path files = Files.createDirectory(directory.resolve("gateway-" + connection.member()));
         var agent =
                 new GatewayAgent(
                         connection,
@@ -142,24 +157,13 @@ final class GatewayTestbed {
                         "the gateway's configuration",
                         () -> Optional.of(files.resolve("haproxy.cfg")).filter(Files::exists));
         start(
-                "gateway-" + member.name(),
+                "gateway-" + connection.member(),
                 "-W",
                 "-db",
                 "-S",
                 files + "/master.sock",
                 "-f",
                 config.toString());
-        BenchmarkPoller.untilTrue(
-                TIMEOUT,
-                Duration.ofSeconds(1),
-                "the gateway's report",
-                () ->
-                        daemon.api()
-                                .find(SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name())
-                                .map(MemberCluster::read)
-                                .flatMap(MemberCluster::gatewayStatus)
-                                .isPresent());
-        return connection;
     }
 
     /**

@@ -5,6 +5,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.fixture.LabLayout;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -191,6 +192,14 @@ class GatewayIT {
         eventually(() ->
                 assertThat(doctor("web-0", "closed.gateways").out())
                         .containsPattern("FAILED +connection.*closes it"));
+
+        beta.apply(
+                EXPORT.formatted("late", "").replace("port: 8080", "port: 8080, targetPort: 7001"));
+        List.of("web-0", "web-1", "web-2")
+                .forEach(pod -> beta.exec(pod, "nc -ll -p 7001 -e sleep 8 >/dev/null 2>&1 &"));
+        eventually(() ->
+                assertThat(doctor("web-0", "late.gateways").out())
+                        .containsPattern("WARNING +connection.*closes it later"));
     }
 
     @Test
@@ -328,9 +337,20 @@ class GatewayIT {
 
     @Test
     void aGatewayCanBeRemovedAndInstalledAgain() {
+        LabKubectl system = alpha.in("portolan-system");
+        system.run(
+                "patch",
+                "deployment/portolan-agent",
+                "-p",
+                "spec: {template: {spec: {imagePullSecrets: [{name: private}]}}}");
         try {
             assertThat(federation.join("alpha", "--gateway=none").success())
                     .contains("removed the gateway");
+            assertThat(
+                            system.field(
+                                    "deployment/portolan-standby-dns",
+                                    "{.spec..imagePullSecrets[*].name}"))
+                    .isEqualTo("private");
 
             eventually(() -> assertThat(calls(beta, "web", 40)).containsOnly("beta"));
             eventually(() -> assertThat(calls(alpha, "web", 40)).containsOnly("alpha"));
@@ -348,9 +368,20 @@ class GatewayIT {
                     assertThat(calls(alpha, "balanced", 10))
                             .as("a load balancer with a host name")
                             .containsOnly("beta"));
+            system.run("create", "configmap", "route-former");
+            system.run(
+                    "label",
+                    "configmap/route-former",
+                    ManagedMetadata.DERIVED + "=import",
+                    ManagedMetadata.FEDERATION + "=former");
         } finally {
             federation.join("alpha", "--gateway=managed").success();
         }
+        assertThat(system.field("deployment/portolan-gateway", "{.spec..imagePullSecrets[*].name}"))
+                .isEqualTo("private");
+        assertThat(system.run("get", "configmaps"))
+                .as("the routes of a former federation")
+                .doesNotContain("route-former");
     }
 
     @Test

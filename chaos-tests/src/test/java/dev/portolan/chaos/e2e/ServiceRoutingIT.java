@@ -143,6 +143,24 @@ class ServiceRoutingIT {
     }
 
     @Test
+    void doctorWarnsWhileTheStandbyHidesABlockedControlNode() {
+        String rules =
+                "for p in udp tcp; do iptables -t raw %s PREROUTING -d 172.31.240.1 -p $p --dport"
+                        + " 1053 -j DROP; done";
+        federation.lab("exec", "alpha", "sh", "-ec", rules.formatted("-I"));
+        try {
+            eventually(() ->
+                    assertThat(federation.portolan("doctor", "alpha").out())
+                            .containsPattern("WARNING +DNS +the standby resolver answers"));
+        } finally {
+            federation.lab("exec", "alpha", "sh", "-ec", rules.formatted("-D"));
+        }
+        eventually(() ->
+                assertThat(federation.portolan("doctor", "alpha").out())
+                        .containsPattern("OK +DNS"));
+    }
+
+    @Test
     void onlineBoutiquesPoliciesAdmitTheirRemotePeersAndNoOthers() throws IOException {
         try (Stream<Path> files =
                 Files.list(

@@ -136,7 +136,8 @@ public final class DoctorCommand implements Callable<Integer> {
                         parts.getLast());
         MemberCluster member = new MemberRegistry(control).require(name.orElseThrow());
         return Map.of(
-                member.name().value(), new CallDoctor(control, member, pod, target).follow(admin));
+                member.name().value(),
+                new CallDoctor(control, member, pod, target, output::progress).follow(admin));
     }
 
     private static void requireSameCluster(MemberCluster member, ClusterClient admin) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,10 +38,19 @@ public final class CallDoctor {
     private final MemberCluster member;
     private final ResourceKey podKey;
     private final CallTarget target;
+    private final Consumer<String> progress;
     private final List<DoctorFinding> findings = new ArrayList<>();
 
+    /**
+     * @param progress receives a line before a long wait
+     */
     public CallDoctor(
-            ControlClient control, MemberCluster member, ResourceKey podKey, CallTarget target) {
+            ControlClient control,
+            MemberCluster member,
+            ResourceKey podKey,
+            CallTarget target,
+            Consumer<String> progress) {
+        this.progress = progress;
         this.control = control;
         this.member = member;
         this.podKey = podKey;
@@ -127,14 +137,12 @@ public final class CallDoctor {
                 || !checkRoutes(routes)) {
             return;
         }
+        Duration hold = member.gatewayStatus().isPresent() ? GATEWAY_HOLD : DIRECT_HOLD;
+        progress.accept(
+                "connecting from the pod to %s:%d, and holding the connection for %d s"
+                        .formatted(target.host(), routes.port(), hold.toSeconds()));
         try {
-            PodProbe probe =
-                    PodProbe.run(
-                            cluster,
-                            pod,
-                            target.host(),
-                            routes.port(),
-                            member.gatewayStatus().isPresent() ? GATEWAY_HOLD : DIRECT_HOLD);
+            PodProbe probe = PodProbe.run(cluster, pod, target.host(), routes.port(), hold);
             if (passes(checkDns(probe))) {
                 findings.add(checkConnection(probe, cluster));
             }

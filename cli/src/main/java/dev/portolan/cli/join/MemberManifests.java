@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.members.agent.LocalResolver;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.ConnectionMode;
@@ -145,11 +146,14 @@ public final class MemberManifests {
     static List<Document> standbyDns(MemberInstallation installation) {
         return standbyDns().stream()
                 .map(object ->
-                        object.kind().equals("Deployment")
-                                ? object.edit(root ->
-                                        root.withObject("/spec/template/spec/containers/0")
-                                                .put("image", installation.image()))
-                                : object)
+                        object.edit(root -> {
+                            if (object.kind().equals("Deployment")) {
+                                root.withObject("/spec/template/spec/containers/0")
+                                        .put("image", installation.image());
+                            } else if (object.kind().equals("ConfigMap")) {
+                                root.putObject("data").put("Corefile", LocalResolver.COREFILE);
+                            }
+                        }))
                 .map(MemberManifests::labelled)
                 .toList();
     }

@@ -161,6 +161,14 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
             return DoctorFinding.skipped(
                     "DNS", "the agent has not reported a DNS test", "try again in a minute");
         }
+        if (member.spec().managedGateway().isEmpty()
+                && member.status().agent().orElseThrow().dnsFromLocalResolver()) {
+            return DoctorFinding.warning(
+                    "DNS",
+                    "the standby resolver answers instead of the first control node, so answers"
+                            + " ignore latency",
+                    "start that node, and let CoreDNS reach its DNS port (1053, UDP and TCP)");
+        }
         return error.get().isEmpty()
                 ? DoctorFinding.ok("DNS", "clusterset.local resolves in the agent's pod")
                 : DoctorFinding.failed(

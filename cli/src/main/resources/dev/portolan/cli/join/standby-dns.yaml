@@ -1,4 +1,4 @@
-# Answers for clusterset.local from the member's own imports, while the control cluster does not. MemberManifests adds the image.
+# Answers for clusterset.local from the member's own imports, while the control cluster does not. MemberManifests adds the image and the Corefile.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: portolan-standby-dns, namespace: portolan-system}
@@ -20,18 +20,6 @@ subjects: [{kind: ServiceAccount, name: portolan-standby-dns, namespace: portola
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: portolan-standby-dns, namespace: portolan-system}
-data:
-  Corefile: |
-    clusterset.local:1053 {
-        errors
-        reload
-        ready :8181
-        kubernetes {
-            multicluster clusterset.local
-            labels multicluster.kubernetes.io/service-name
-        }
-        loadbalance
-    }
 ---
 apiVersion: v1
 kind: Service

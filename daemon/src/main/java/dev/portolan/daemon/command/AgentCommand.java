@@ -15,7 +15,6 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
-import dev.portolan.model.cluster.ClusterName;
 
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Vertx;
@@ -47,12 +46,7 @@ import java.util.function.BooleanSupplier;
 public final class AgentCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
 
-    @Option(
-            names = "--member",
-            required = true,
-            paramLabel = "NAME",
-            description = "The name of this cluster in the federation.")
-    private ClusterName member;
+    @Mixin private AgentMemberOption member;
 
     @Option(
             names = "--node-address",
@@ -85,12 +79,8 @@ public final class AgentCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
-        logFormat.apply("portolan-agent", member.value());
-        if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
-            throw new ClientException(
-                    "the agent must run in a pod of a member cluster; install it with `portolan"
-                            + " join`");
-        }
+        logFormat.apply("portolan-agent", member.name().value());
+        member.requirePod("the agent", "portolan join");
         try (var lifecycle = new ComponentLifecycle()) {
             run(lifecycle, Config.autoConfigure(null));
             return 1;
@@ -107,7 +97,9 @@ public final class AgentCommand implements Callable<Integer> {
         Vertx vertx = clients.vertx();
         var connection =
                 new MemberConnection(
-                        member, clients.open(new KubernetesClientSettings(inCluster)), TIMEOUT);
+                        member.name(),
+                        clients.open(new KubernetesClientSettings(inCluster)),
+                        TIMEOUT);
         var api = new KubernetesAgentApi(connection);
         Optional<PullAgent> pull =
                 controlNodes.isEmpty()
@@ -118,7 +110,7 @@ public final class AgentCommand implements Callable<Integer> {
         lifecycle.add(
                 "agent",
                 MemberAgent.start(
-                        member,
+                        member.name(),
                         api,
                         new PeerProbe(vertx, Optional.empty(), TIMEOUT),
                         AgentPauseGate.OPEN,

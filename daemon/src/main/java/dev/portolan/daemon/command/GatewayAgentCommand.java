@@ -2,7 +2,6 @@ package dev.portolan.daemon.command;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 
-import dev.portolan.cli.client.ClientException;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -12,13 +11,13 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.members.agent.AgentTiming;
+import dev.portolan.members.agent.LocalResolver;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.gateway.GatewayAgent;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.members.gateway.HaproxyApplier;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.gateway.ServiceRoutes;
 
 import io.fabric8.kubernetes.client.Config;
@@ -54,29 +53,7 @@ public final class GatewayAgentCommand implements Callable<Integer> {
      */
     private static final Duration LAME_DUCK = Duration.ofSeconds(15);
 
-    /**
-     * Answers from the member's own imports, which alone know the addresses of pods behind other
-     * gateways.
-     */
-    private static final String COREFILE =
-            """
-            clusterset.local:1053 {
-                errors
-                ready :8181
-                kubernetes {
-                    multicluster clusterset.local
-                    labels multicluster.kubernetes.io/service-name
-                }
-                loadbalance
-            }
-            """;
-
-    @Option(
-            names = "--member",
-            required = true,
-            paramLabel = "NAME",
-            description = "The name of this cluster in the federation.")
-    private ClusterName member;
+    @Mixin private AgentMemberOption member;
 
     @Option(
             names = "--pod-addresses",
@@ -96,12 +73,8 @@ public final class GatewayAgentCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        logFormat.apply(GatewayObjects.NAME, member.value());
-        if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
-            throw new ClientException(
-                    "the gateway's agent must run in a pod of a member cluster; install it with"
-                            + " `portolan join --gateway managed`");
-        }
+        logFormat.apply(GatewayObjects.NAME, member.name().value());
+        member.requirePod("the gateway's agent", "portolan join --gateway managed");
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> Uninterruptibles.sleepUninterruptibly(LAME_DUCK)));
@@ -115,7 +88,7 @@ public final class GatewayAgentCommand implements Callable<Integer> {
                     "dns",
                     DnsServer.start(
                             DnsOptions.DEFAULT,
-                            Corefile.parse(COREFILE),
+                            Corefile.parse(LocalResolver.COREFILE),
                             noCatalog,
                             new InformerKubernetesSource(clients::vertx, registry),
                             registry,
@@ -123,7 +96,7 @@ public final class GatewayAgentCommand implements Callable<Integer> {
                             new SecureRandom()));
             var connection =
                     new MemberConnection(
-                            member,
+                            member.name(),
                             clients.open(new KubernetesClientSettings(Config.autoConfigure(null))),
                             TIMEOUT);
             var sockets =

@@ -5,7 +5,6 @@ import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.AgentClock;
@@ -63,12 +62,7 @@ public final class VolumeAgentCommand implements Callable<Integer> {
     /** The startup probe looks for this file. A port would not do: the predecessor has the same. */
     private static final Path STARTED_FILE = Path.of("/tmp/started");
 
-    @Option(
-            names = "--member",
-            required = true,
-            paramLabel = "NAME",
-            description = "The name of this cluster in the federation.")
-    private ClusterName member;
+    @Mixin private AgentMemberOption member;
 
     @Option(
             names = "--node",
@@ -122,12 +116,8 @@ public final class VolumeAgentCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        logFormat.apply("portolan-volume-agent", member + "/" + node);
-        if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
-            throw new ClientException(
-                    "the volume agent must run in a pod of a member cluster; install it with"
-                            + " `portolan join --volumes`");
-        }
+        logFormat.apply("portolan-volume-agent", member.name() + "/" + node);
+        member.requirePod("the volume agent", "portolan join --volumes");
         try (var lifecycle = new ComponentLifecycle()) {
             Files.deleteIfExists(STARTED_FILE);
             if (purge) {
@@ -155,7 +145,7 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                 lifecycle.add("clients", new MemberClientFactory(REQUEST_TIMEOUT));
         var connection =
                 new MemberConnection(
-                        member,
+                        member.name(),
                         clients.open(new KubernetesClientSettings(Config.autoConfigure(null))),
                         REQUEST_TIMEOUT);
         KubernetesVolumeApi api =
@@ -192,7 +182,8 @@ public final class VolumeAgentCommand implements Callable<Integer> {
         return () -> {
             VolumeAgent agent =
                     lifecycle.add(
-                            "agent", VolumeAgent.start(member, ports, DATA_DIRECTORY, options));
+                            "agent",
+                            VolumeAgent.start(member.name(), ports, DATA_DIRECTORY, options));
             agent.serveDrills(drills, ports, options);
             agent.repeat(
                     "orphaned-gates",

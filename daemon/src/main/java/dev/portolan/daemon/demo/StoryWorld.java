@@ -7,6 +7,7 @@ import dev.portolan.simulator.journal.JournalCheck;
 
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.ExtendedResolver;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -76,7 +77,9 @@ record StoryWorld(SimulatedFleet fleet, InetSocketAddress dnsAddress) {
                 resolver.setLocalAddress(InetAddress.getByName(source));
             }
             Record question = Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN);
-            return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER);
+            // Like any DNS client, this one repeats a query whose answer is lost or late.
+            var retrying = new ExtendedResolver(List.of(resolver));
+            return retrying.send(Message.newQuery(question)).getSection(Section.ANSWER);
         } catch (TextParseException e) {
             throw new IllegalArgumentException(name + " is not a valid domain name", e);
         } catch (IOException e) {

@@ -159,12 +159,13 @@ class CsiSnapshotsIT {
     void freezesAndSaysWhyIfTheStorageFails() throws Exception {
         member.driver.failing.add(name);
         member.patchGroup(
-                name, "{\"intervalSeconds\": 3, \"mover\": {\"snapshotMethod\": \"CSI\"}}");
+                name, "{\"intervalSeconds\": 9, \"mover\": {\"snapshotMethod\": \"CSI\"}}");
         startAgent();
 
         SnapshotReport report = awaitReport();
+
         assertThat(report.fallback()).isTrue();
-        assertThat(report.reason()).contains("timed out after 3 s", "to be cut: the pool is full");
+        assertThat(report.reason()).contains("timed out after 9 s", "to be cut: the pool is full");
         SOON.until(() -> status().cutTime().isPresent() && temporaryObjects().isEmpty());
         assertThat(stored()).containsExactly("data before", "log before");
     }

@@ -53,10 +53,14 @@ public final class AgentSelfCheck {
 
     private boolean check() throws InterruptedException {
         try {
+            String error = dnsError(vertx, new DnsClientOptions(), VERSION_RECORD);
             var status =
                     new AgentStatus(
                             new Gateway(nodeAddress, api.readNodePort()),
-                            dnsError(vertx, new DnsClientOptions()),
+                            error,
+                            error.isEmpty()
+                                    && dnsError(vertx, new DnsClientOptions(), LocalResolver.MARKER)
+                                            .isEmpty(),
                             Optional.empty());
             api.writeStatus(status);
             failures.succeeded();
@@ -71,23 +75,19 @@ public final class AgentSelfCheck {
      * Returns the reason why the lookup fails, or an empty string. The text is stable across
      * retries, because each change is a write to the replicated log.
      */
-    static String dnsError(Vertx vertx, DnsClientOptions server) throws InterruptedException {
+    static String dnsError(Vertx vertx, DnsClientOptions server, String name)
+            throws InterruptedException {
         // Each query gets a new source port. Retries from one port would keep a conntrack entry
-        // alive
-        // that leads to a DNS pod which is gone.
+        // alive that leads to a DNS pod which is gone.
         DnsClient resolver =
                 vertx.createDnsClient(server.setQueryTimeout(QUERY_TIMEOUT.toMillis()));
         try {
-            List<String> records =
-                    VertxFutures.await(resolver.resolveTXT(VERSION_RECORD), QUERY_TIMEOUT);
-            return records.isEmpty() ? "the cluster DNS has no record " + VERSION_RECORD : "";
+            List<String> records = VertxFutures.await(resolver.resolveTXT(name), QUERY_TIMEOUT);
+            return records.isEmpty() ? "the cluster DNS has no record " + name : "";
         } catch (IOException e) {
             return e.getCause() instanceof DnsException dnsFailure
-                    ? "the cluster DNS answers "
-                            + dnsFailure.code().name()
-                            + " for "
-                            + VERSION_RECORD
-                    : "the cluster DNS does not answer for " + VERSION_RECORD;
+                    ? "the cluster DNS answers " + dnsFailure.code().name() + " for " + name
+                    : "the cluster DNS does not answer for " + name;
         } finally {
             var _ = resolver.close();
         }

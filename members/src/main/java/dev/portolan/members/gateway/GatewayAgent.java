@@ -1,10 +1,6 @@
 package dev.portolan.members.gateway;
 
 import com.google.common.collect.EvictingQueue;
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
 
 import dev.portolan.discovery.gateway.RouteMap;
 import dev.portolan.members.ManagedMetadata;
@@ -25,6 +21,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
@@ -133,14 +130,14 @@ public final class GatewayAgent implements AutoCloseable {
                                                     "the control cluster has not written "
                                                             + GatewayObjects.SECRET)));
             routes.update(snapshot.objects().getOrDefault(ResourceType.CONFIG_MAPS, Map.of()));
-            Map<String, String> map = routes.entries();
-            map.putAll(callers().addPeers(secret.peers(), distances()).entries());
+            routes.updateCallers(callers());
+            routes.updatePeers(new RouteMap().addPeers(secret.peers(), distances()));
             haproxy.apply(
                     new GatewaySecret(
                             backoff.filter(secret.peers(), System.nanoTime()),
                             secret.authority(),
                             secret.certificate()),
-                    map);
+                    routes.entries());
             check(secret.peers());
             configurationFailures.succeeded();
             return Stream.of(watches, podWatches)
@@ -158,14 +155,11 @@ public final class GatewayAgent implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the namespace of each pod's address. Pods are watched only while a route needs that.
-     */
-    private RouteMap callers() throws IOException {
-        var callers = new RouteMap();
+    /** Returns the pods, which are watched only while a route needs their namespaces. */
+    private Map<ResourceKey, Document> callers() throws IOException {
         if (!routes.restrictNamespaces()) {
             podWatches.close();
-            return callers;
+            return Map.of();
         }
         watch(
                 podWatches,
@@ -175,16 +169,7 @@ public final class GatewayAgent implements AutoCloseable {
         if (!pods.synced() && checks.isEmpty()) {
             throw new IOException("the pods have not been listed yet");
         }
-        SetMultimap<String, Namespace> owners = HashMultimap.create();
-        pods.objects()
-                .getOrDefault(ResourceType.PODS, Map.of())
-                .forEach((key, pod) ->
-                        pod.items("ips").forEach(ip -> owners.put(ip.asText(), key.namespace())));
-        // An address that has just passed to another namespace counts for neither.
-        Maps.filterValues(owners.asMap(), namespaces -> namespaces.size() == 1)
-                .forEach((ip, namespaces) ->
-                        callers.addCaller(ip, Iterables.getOnlyElement(namespaces)));
-        return callers;
+        return pods.objects().getOrDefault(ResourceType.PODS, Map.of());
     }
 
     private static Optional<Document> addressesOf(Document pod) {

@@ -3,12 +3,11 @@ package dev.portolan.members.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.MapDifference;
-import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.discovery.gateway.HaproxyConfig;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -70,7 +70,7 @@ public final class HaproxyApplier {
             loaded = Optional.empty();
             write(mapFile, Joiner.on('\n').withKeyValueSeparator(' ').join(map) + "\n");
             if (before.isPresent()) {
-                master.execute(commands(Maps.difference(before.get(), map)));
+                master.execute(commands(before.get(), map));
             }
         }
         boolean pauses =
@@ -98,20 +98,23 @@ public final class HaproxyApplier {
     }
 
     /** Deletions come last, so that no entry is missing while another refers to it. */
-    private List<String> commands(MapDifference<String, String> changes) {
-        List<String> commands = new ArrayList<>();
-        // In this order, an address comes before its target, and that before its route.
-        new TreeMap<>(changes.entriesOnlyOnRight())
-                .descendingMap()
-                .forEach((key, value) ->
-                        commands.add("add map %s %s %s".formatted(mapFile, key, value)));
-        changes.entriesDiffering()
-                .forEach((key, value) ->
-                        commands.add(
-                                "set map %s %s %s".formatted(mapFile, key, value.rightValue())));
-        new TreeSet<>(changes.entriesOnlyOnLeft().keySet())
-                .forEach(key -> commands.add("del map %s %s".formatted(mapFile, key)));
-        return commands;
+    private List<String> commands(Map<String, String> before, Map<String, String> after) {
+        Deque<String> commands = new ArrayDeque<>();
+        List<String> deletions = new ArrayList<>();
+        for (String key : new TreeSet<>(PersistentMap.changedKeys(before, after))) {
+            String value = after.get(key);
+            if (value == null) {
+                deletions.add("del map %s %s".formatted(mapFile, key));
+            } else if (before.containsKey(key)) {
+                commands.addLast("set map %s %s %s".formatted(mapFile, key, value));
+            } else {
+                // In descending order, an address comes before its target, and that before its
+                // route.
+                commands.addFirst("add map %s %s %s".formatted(mapFile, key, value));
+            }
+        }
+        commands.addAll(deletions);
+        return List.copyOf(commands);
     }
 
     private boolean load(GatewaySecret secret) throws IOException, InterruptedException {

@@ -7,30 +7,33 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * The map entries of a gateway's ConfigMaps. Each version is parsed once, and an unreadable one
- * affects no other. Not thread-safe.
+ * The map entries of a gateway's ConfigMaps, peers and callers. Each version is parsed once, and an
+ * unreadable one affects no other. Not thread-safe.
  */
 final class ParsedRoutes {
     /** Keeps the entries within the heap. */
     private static final int MAX_ENTRIES = 250_000;
 
-    private record Parsed(Map<String, String> entries, boolean restrictsNamespaces) {}
+    private record Parsed(Map<String, String> entries, boolean restrictsNamespaces) {
+        static final Parsed NONE = new Parsed(Map.of(), false);
+    }
 
+    private final MapEntries map = new MapEntries();
+    private final Set<ResourceKey> restricted = new HashSet<>();
     private final Map<ResourceKey, Parsed> services = new TreeMap<>();
     private final Map<ResourceKey, String> problems = new TreeMap<>();
     private Map<ResourceKey, Document> last = Map.of();
-    private Optional<String> collision = Optional.empty();
+    private Map<ResourceKey, Document> lastPods = Map.of();
+    private Map<String, String> lastPeers = Map.of();
     private long size;
 
     /**
@@ -47,7 +50,7 @@ final class ParsedRoutes {
             problems.remove(key);
             Document content = data.get(key);
             try {
-                replace(key, content == null ? null : parse(content));
+                replace(key, content == null ? Parsed.NONE : parse(content));
             } catch (DocumentException | IllegalArgumentException e) {
                 problems.put(key, key + " is unreadable: " + e.getMessage());
             }
@@ -55,49 +58,66 @@ final class ParsedRoutes {
         last = data;
     }
 
-    /** Returns a new map of all entries. A port that two services claim leads to neither. */
+    /**
+     * Follows the pods, each of which has its addresses in {@code ips}. An address that has just
+     * passed to another namespace counts for neither.
+     */
+    void updateCallers(Map<ResourceKey, Document> pods) {
+        PersistentMap.changedKeys(lastPods, pods)
+                .forEach(
+                        pod -> map.replace(callerEntries(pod, lastPods), callerEntries(pod, pods)));
+        lastPods = pods;
+    }
+
+    void updatePeers(RouteMap peers) {
+        map.replace(lastPeers, peers.entries());
+        lastPeers = peers.entries();
+    }
+
+    /** Returns all entries. A port that two services claim leads to neither. */
     Map<String, String> entries() {
-        Map<String, String> all = new HashMap<>();
-        Set<String> collisions = new TreeSet<>();
-        for (Parsed service : services.values()) {
-            service.entries()
-                    .forEach((key, value) -> {
-                        if (all.put(key, value) != null) {
-                            collisions.add(key);
-                        }
-                    });
-        }
-        collisions.forEach(all::remove);
-        collision =
-                collisions.stream()
-                        .findFirst()
-                        .map(key ->
-                                "two ConfigMaps in portolan-system claim the route "
-                                        + key
-                                        + ", so its calls are refused");
-        return all;
+        return map.merged();
     }
 
     boolean restrictNamespaces() {
-        return services.values().stream().anyMatch(Parsed::restrictsNamespaces);
+        return !restricted.isEmpty();
     }
 
     Optional<String> problem() {
-        return problems.values().stream().findFirst().or(() -> collision);
+        return Stream.concat(
+                        problems.values().stream(),
+                        map.collisions()
+                                .map(key ->
+                                        "two ConfigMaps in portolan-system claim the route "
+                                                + key
+                                                + ", so its calls are refused"))
+                .findFirst();
     }
 
-    private void replace(ResourceKey key, @Nullable Parsed service) {
-        Parsed before = services.get(key);
-        long next =
-                size
-                        + (service == null ? 0 : service.entries().size())
-                        - (before == null ? 0 : before.entries().size());
+    private void replace(ResourceKey key, Parsed service) {
+        Parsed before = services.getOrDefault(key, Parsed.NONE);
+        long next = size + service.entries().size() - before.entries().size();
         if (next > MAX_ENTRIES) {
             problems.put(key, key + " is not loaded, because the gateway is full; export less");
-        } else {
-            size = next;
-            services.compute(key, (_, _) -> service);
+            return;
         }
+        size = next;
+        map.replace(before.entries(), service.entries());
+        services.compute(key, (_, _) -> service.equals(Parsed.NONE) ? null : service);
+        if (service.restrictsNamespaces()) {
+            restricted.add(key);
+        } else {
+            restricted.remove(key);
+        }
+    }
+
+    private static Map<String, String> callerEntries(
+            ResourceKey pod, Map<ResourceKey, Document> pods) {
+        var caller = new RouteMap();
+        pods.getOrDefault(pod, Document.empty())
+                .items("ips")
+                .forEach(ip -> caller.addCaller(ip.asText(), pod.namespace()));
+        return caller.entries();
     }
 
     private static Parsed parse(Document data) {

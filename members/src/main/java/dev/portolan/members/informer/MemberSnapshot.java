@@ -69,16 +69,18 @@ public record MemberSnapshot(
      * the claims to which an operator has copied the labels of a custom object.
      */
     public Optional<Document> findManaged(ResourceKey key, FederationUid federation) {
-        return find(key)
-                .filter(object ->
-                        ManagedMetadata.isManagedBy(object, federation)
-                                && !ManagedMetadata.contentDigest(object).isEmpty()
-                                && (!key.type().equals(ResourceType.ENDPOINT_SLICES)
-                                        || object.has(
-                                                "metadata", "labels", ManagedMetadata.DERIVED))
-                                && object.items("metadata", "ownerReferences").stream()
-                                        .allMatch(MemberSnapshot::isServiceImport)
-                                && !object.has("metadata", "deletionTimestamp"));
+        return find(key).filter(object -> isManaged(key.type(), object, federation));
+    }
+
+    /** Returns true if {@link #findManaged} would return an object. */
+    public static boolean isManaged(ResourceType type, Document object, FederationUid federation) {
+        return ManagedMetadata.isManagedBy(object, federation)
+                && !ManagedMetadata.contentDigest(object).isEmpty()
+                && (!type.equals(ResourceType.ENDPOINT_SLICES)
+                        || object.has("metadata", "labels", ManagedMetadata.DERIVED))
+                && object.items("metadata", "ownerReferences").stream()
+                        .allMatch(MemberSnapshot::isServiceImport)
+                && !object.has("metadata", "deletionTimestamp");
     }
 
     /**

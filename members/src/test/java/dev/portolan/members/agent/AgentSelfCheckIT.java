@@ -35,7 +35,9 @@ class AgentSelfCheckIT {
             Set<Integer> ports = new HashSet<>();
             for (int i = 0; i < LOOKUPS; i++) {
                 Future<String> error =
-                        executor.submit(() -> AgentSelfCheck.dnsError(vertx, options));
+                        executor.submit(() ->
+                                AgentSelfCheck.dnsError(
+                                        vertx, options, "dns-version.clusterset.local"));
                 ports.add(refuseOneQuery(server));
                 assertThat(error.get()).startsWith("the cluster DNS answers REFUSED");
             }

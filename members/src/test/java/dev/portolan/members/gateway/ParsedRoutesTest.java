@@ -43,6 +43,24 @@ class ParsedRoutesTest {
 
         assertThat(routes.entries()).isEmpty();
         assertThat(routes.problem().orElseThrow()).contains("claim the route in/a");
+
+        routes.update(Map.of(key("b"), data("a", "10.0.0.2")));
+        assertThat(routes.entries()).isEqualTo(Map.of("in/a", "10.0.0.2/80/shop"));
+        assertThat(routes.problem()).isEmpty();
+    }
+
+    @Test
+    void anAddressInTwoNamespacesCountsForNeither() {
+        Document pod = Json.document(Map.of("ips", List.of("10.0.0.1")));
+        var next = new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "next");
+
+        routes.updateCallers(Map.of(key("a"), pod, key("b"), pod));
+        assertThat(routes.entries()).isEqualTo(Map.of("10.0.0.1", "portolan-system"));
+        routes.updateCallers(Map.of(key("b"), pod, next, pod));
+        assertThat(routes.entries()).isEmpty();
+        assertThat(routes.problem()).isEmpty();
+        routes.updateCallers(Map.of(next, pod));
+        assertThat(routes.entries()).isEqualTo(Map.of("10.0.0.1", "shop"));
     }
 
     private static ResourceKey key(String name) {

@@ -11,10 +11,16 @@ import java.util.Optional;
  * @param probe the address at which the agent answers other members' latency probes
  * @param dnsError the reason why {@code clusterset.local} does not resolve in the agent's pod;
  *     empty if it resolves
+ * @param dnsFromLocalResolver whether the member's standby resolver or gateway has answered instead
+ *     of a control node
  * @param gateway the report of the managed gateway, once that has started
  */
 @RecordBuilder
-public record AgentStatus(Gateway probe, String dnsError, Optional<GatewayStatus> gateway)
+public record AgentStatus(
+        Gateway probe,
+        String dnsError,
+        boolean dnsFromLocalResolver,
+        Optional<GatewayStatus> gateway)
         implements AgentStatusBuilder.With {
     private static final int MAX_ERROR_LENGTH = 512;
 

@@ -86,12 +86,10 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
 
     private static boolean affectsMember(ViewChange change) {
         return change.changes(view ->
-                List.of(
-                        view.observed(),
-                        view.namespaces(),
-                        view.localObjects(),
-                        DerivedObjects.apisOf(view)))
+                List.of(view.observed(), view.namespaces(), DerivedObjects.apisOf(view)))
                 || !change.types().isEmpty()
+                || change.changedKeys(MemberView::localObjects).stream()
+                        .anyMatch(DerivedObjectsReconciler::isInventory)
                 || change.objects().stream()
                         .anyMatch(key ->
                                 DerivedObjects.importsOf(key, change.before(), change.after())

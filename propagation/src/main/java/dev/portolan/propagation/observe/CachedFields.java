@@ -25,7 +25,8 @@ import java.util.Set;
  * Reduces a member's objects to the fields that {@link MemberViewUpdater} and {@link ObservedPod}
  * read, before they enter the informer cache. This saves memory, because controllers copy a
  * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay
- * complete for drift detection, but are kept as bytes, like routes and NetworkPolicies. Pure.
+ * complete for drift detection, but are kept as bytes, like those of the types that are watched on
+ * demand. Pure.
  */
 final class CachedFields {
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
@@ -65,7 +66,7 @@ final class CachedFields {
                 DesiredObject.isWorkload(type)
                         || type.equals(ResourceType.CRON_JOBS)
                         || type.equals(ResourceType.VOLUME_CLAIMS);
-        if (isPropagated || type.group().endsWith("networking.k8s.io")) {
+        if (isPropagated || !(hasTemplate || MemberObserver.alwaysWatches(type))) {
             return Optional.of(object.pack());
         }
         return Optional.of(hasTemplate ? reduceWorkloadOrClaim(type, object) : object);

@@ -288,6 +288,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         return UNFILTERED_TYPES.contains(type)
                 || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
+                || type.equals(InventoryCollector.STORAGE_CAPACITIES)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
                 || type.equals(ResourceType.AUTOSCALERS)
                 || type.equals(ResourceType.CONTROLLER_REVISIONS)
@@ -362,8 +363,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     /**
      * Custom workloads are watched like built-in ones: all of them, since any may be adoptable. So
-     * are the routes of GlobalNames, which need not be propagated, and NetworkPolicies, among which
-     * a former federation may have left supplements.
+     * are the routes of GlobalNames, which need not be propagated.
      */
     private void watchPropagatedTypes(Context context, WorkloadRules rules) {
         PersistentMap<ResourceType, CustomKind> kinds = context.desiredState().customKinds();
@@ -381,7 +381,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                         Sets.union(context.appliedTypes(), context.desiredState().types()))) {
             Map<String, String> labels =
                     unfiltered.contains(type)
-                                    || type.equals(ResourceType.NETWORK_POLICIES)
+                                    || MemberView.LOCAL_TYPES.contains(type)
                                     || DesiredObject.isWorkload(type)
                             ? Map.of()
                             : federationSelector();

@@ -8,6 +8,7 @@ import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.ControlFinding;
@@ -29,8 +30,8 @@ import java.util.Set;
  * @param agentReport the agent's latest latency and reachability measurements
  * @param observed whether the member's objects have been read since this node became the leader
  * @param managedObjects the member's objects that this federation manages
- * @param localObjects its ServiceExports and ClusterProperties, whoever wrote them, and the
- *     Namespaces and the NetworkPolicies for remote peers that this federation has created
+ * @param localObjects its ServiceExports, ClusterProperties and NetworkPolicies, whoever wrote
+ *     them, and the Namespaces that this federation has created
  * @param derivedObjects the objects that Portolan generates for it; empty until this leader has
  * @param problems the reason for each object whose write failed or is deferred
  * @param findings the writes that the propagation controls prevent
@@ -63,6 +64,13 @@ public record MemberView(
         Set<Namespace> truncatedNamespaces,
         Map<ResourceKey, List<PodIdentity>> pods)
         implements MemberViewBuilder.With {
+    /** The types of which {@link #localObjects} has every object, whoever wrote it. */
+    static final Set<ResourceType> LOCAL_TYPES =
+            Set.of(
+                    ResourceType.SERVICE_EXPORTS,
+                    ResourceType.CLUSTER_PROPERTIES,
+                    ResourceType.NETWORK_POLICIES);
+
     public MemberView {
         namespaces = PersistentSet.copyOf(namespaces);
         workloads = PersistentMap.copyOf(workloads);

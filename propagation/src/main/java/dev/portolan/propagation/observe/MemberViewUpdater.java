@@ -218,15 +218,8 @@ final class MemberViewUpdater {
                             Namespace.of(key.name()),
                             after.filter(namespace -> !ObjectFields.isTerminating(namespace))
                                     .isPresent());
-        } else if (type.equals(ResourceType.SERVICE_EXPORTS)
-                || type.equals(ResourceType.CLUSTER_PROPERTIES)) {
+        } else if (MemberView.LOCAL_TYPES.contains(type)) {
             localObjects = localObjects.updated(key, after);
-        } else if (type.equals(ResourceType.NETWORK_POLICIES)) {
-            localObjects =
-                    localObjects.updated(
-                            key,
-                            after.filter(policy ->
-                                    policy.has("metadata", "labels", ManagedMetadata.DERIVED)));
         }
     }
 

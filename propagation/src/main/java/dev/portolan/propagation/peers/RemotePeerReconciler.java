@@ -7,6 +7,7 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -31,12 +32,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +49,9 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
     /** The time in which the pods of a rollout join one write. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(100);
 
+    /** The time between two lists of a namespace whose changes the caches drop. */
+    private static final Duration TRUNCATED_INTERVAL = Duration.ofSeconds(15);
+
     private static final MemberConnection.WriteGuard ONLY_SUPPLEMENTS =
             existing ->
                     sourceOf(existing).isPresent()
@@ -56,7 +61,10 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                                             + existing.name()
                                             + " is taken; rename that NetworkPolicy");
 
-    /** The policies of a namespace in {@code member}, and the pods in {@code source}. */
+    /**
+     * The policies of a namespace in {@code member}, and the pods in {@code source}. A source
+     * outside the pod network stands for all such members, whose supplements must go.
+     */
     public record Key(ClusterName member, Namespace namespace, ClusterName source) {}
 
     private final LeaderContext leader;
@@ -148,7 +156,8 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
     }
 
     private void onViewChanged(ViewChange change, Consumer<Key> enqueue) {
-        if (change.changes(RemotePeerReconciler::isWritable)) {
+        if (change.changes(RemotePeerReconciler::isWritable)
+                || change.changes(MemberView::truncatedNamespaces)) {
             allKeys(change.after()).forEach(enqueue);
         }
         if (change.changes(MemberView::observed)) {
@@ -156,11 +165,7 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                     .filter(key -> key.source().equals(change.member()))
                     .forEach(enqueue);
         }
-        keysOf(
-                        change.after(),
-                        Stream.concat(
-                                change.objects().stream(),
-                                change.changedKeys(MemberView::localObjects).stream()))
+        keysOf(change.after(), change.changedKeys(MemberView::localObjects).stream())
                 .forEach(enqueue);
         Set<Namespace> namespaces =
                 change.changedKeys(MemberView::pods).stream()
@@ -183,11 +188,18 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
     }
 
     private Stream<Key> allKeys(MemberView view) {
-        return keysOf(
-                view,
-                Stream.of(view.managedObjects(), view.localObjects())
-                        .flatMap(objects ->
-                                ResourceRanges.ofType(objects.keySet(), POLICIES).stream()));
+        ClusterName member = view.member();
+        // The member is not its own neighbour, so that key finds the supplements of former ones.
+        Stream<Key> uncached =
+                Stream.concat(Stream.of(member), neighboursOf(member))
+                        .flatMap(source ->
+                                view.truncatedNamespaces().stream()
+                                        .map(namespace -> new Key(member, namespace, source)));
+        return Stream.concat(
+                uncached,
+                keysOf(
+                        view,
+                        ResourceRanges.ofType(view.localObjects().keySet(), POLICIES).stream()));
     }
 
     /** Returns the keys of the policies and supplements among a member's objects. */
@@ -225,15 +237,20 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
         Set<Key> readers =
                 crossNamespace.computeIfAbsent(key.source(), _ -> ConcurrentHashMap.newKeySet());
         readers.add(key);
+        MemberView view = leader.views().view(key.member());
+        boolean isTruncated = view.truncatedNamespaces().contains(key.namespace());
         SupplementPlanner.Input input =
-                inputOf(key)
+                inputOf(key, view)
                         .filter(found ->
                                 !found.policies().isEmpty() || !found.supplements().isEmpty())
                         .orElse(null);
-        if (input == null) {
+        // A truncated namespace is polled instead, or each changed pod would cause a list.
+        if (input == null || isTruncated) {
             planners.remove(key);
             readers.remove(key);
-            return ReconcileResult.DONE;
+        }
+        if (input == null) {
+            return isTruncated ? ReconcileResult.after(TRUNCATED_INTERVAL) : ReconcileResult.DONE;
         }
         SupplementPlanner.Plan plan = planner.plan(input);
         if (!planner.hasNamespaceSelector()) {
@@ -249,6 +266,15 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                                     PeerSelectors.MAX_SPEC_CHARS >> 10,
                                     input.maxAddresses()));
         }
+        // The next run also releases the old versions that the planner has compared with.
+        return tryWriteAll(key, plan, input)
+                ? ReconcileResult.after(
+                        isTruncated ? TRUNCATED_INTERVAL : leader.options().resyncInterval())
+                : ReconcileResult.RETRY;
+    }
+
+    private boolean tryWriteAll(
+            Key key, SupplementPlanner.Plan plan, SupplementPlanner.Input input) {
         boolean allWritten = true;
         for (var write : plan.writes().entrySet()) {
             var copy = new CopyKey(key.member(), write.getKey());
@@ -266,31 +292,78 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                 }
             }
         }
-        // The next run releases the old versions that the planner has compared with.
-        return allWritten
-                ? ReconcileResult.after(leader.options().resyncInterval())
-                : ReconcileResult.RETRY;
+        return allWritten;
     }
 
-    private Optional<SupplementPlanner.Input> inputOf(Key key) {
-        MemberView view = leader.views().view(key.member());
+    private Optional<SupplementPlanner.Input> inputOf(Key key, MemberView view) {
         if (!isWritable(view)) {
             return Optional.empty();
         }
-        boolean isNeighbour = neighboursOf(key.member()).anyMatch(key.source()::equals);
+        Map<ResourceKey, Document> live = policiesOf(key, view);
+        Set<ClusterName> neighbours = neighboursOf(key.member()).collect(Collectors.toSet());
+        boolean isNeighbour = neighbours.contains(key.source());
+        Predicate<ClusterName> isCovered =
+                isNeighbour ? key.source()::equals : Predicate.not(neighbours::contains);
         return Optional.of(
                 new SupplementPlanner.Input(
-                        isNeighbour
-                                ? List.copyOf(policiesIn(view.managedObjects(), key).values())
-                                : List.of(),
-                        Maps.filterValues(
-                                policiesIn(view.localObjects(), key),
-                                policy -> sourceOf(policy).equals(Optional.of(key.source()))),
+                        live.values().stream()
+                                .filter(policy -> isNeighbour && sourceOf(policy).isEmpty())
+                                .toList(),
+                        Map.copyOf(
+                                Maps.filterValues(
+                                        live,
+                                        policy -> sourceOf(policy).filter(isCovered).isPresent())),
                         Optional.of(leader.views().view(key.source()))
                                 .filter(MemberView::observed)
                                 .map(MemberView::pods),
                         namespaceLabels,
-                        SupplementPlanner.maxAddresses(neighboursOf(key.member()).count())));
+                        SupplementPlanner.maxAddresses(neighbours.size())));
+    }
+
+    /**
+     * Returns the propagated policies and the supplements. A supplement that the caches have
+     * dropped would go on admitting its addresses, so the member is asked then.
+     */
+    private Map<ResourceKey, Document> policiesOf(Key key, MemberView view) {
+        if (view.truncatedNamespaces().contains(key.namespace())) {
+            MemberConnection connection = connections.apply(key.member());
+            try {
+                return index(
+                        Stream.of(
+                                        Map.of(
+                                                ManagedMetadata.FEDERATION,
+                                                leader.federation().value()),
+                                        Map.of(
+                                                ManagedMetadata.DERIVED,
+                                                SupplementPlanner.DERIVED_AS))
+                                .flatMap(labels ->
+                                        connection
+                                                .list(POLICIES, key.namespace(), labels)
+                                                .stream()));
+            } catch (MemberException e) {
+                warnIfRefused(
+                        new CopyKey(
+                                key.member(),
+                                ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name())),
+                        e);
+            }
+        }
+        return index(
+                ResourceRanges.ofType(view.localObjects().keySet(), POLICIES, key.namespace())
+                        .stream()
+                        .map(view.localObjects()::get));
+    }
+
+    private Map<ResourceKey, Document> index(Stream<Document> policies) {
+        Map<ResourceKey, Document> byKey = new TreeMap<>();
+        policies.filter(policy ->
+                        sourceOf(policy).isPresent()
+                                || MemberSnapshot.isManaged(POLICIES, policy, leader.federation()))
+                .forEach(policy ->
+                        byKey.put(
+                                new ResourceKey(POLICIES, policy.namespace(), policy.name()),
+                                policy));
+        return byKey;
     }
 
     /** A refused write must not keep the addresses of former pods in other supplements. */
@@ -308,20 +381,18 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                         return true;
                     });
         } catch (MemberException e) {
-            if (e.reason() != MemberException.Reason.REFUSED
-                    && e.reason() != MemberException.Reason.INVALID) {
-                throw e;
-            }
-            leader.warn(key, "RemotePeersRefused", String.valueOf(e.getMessage()));
+            warnIfRefused(key, e);
             return false;
         }
     }
 
-    private static Map<ResourceKey, Document> policiesIn(
-            Map<ResourceKey, Document> objects, Key key) {
-        return Maps.toMap(
-                ResourceRanges.ofType(objects.keySet(), POLICIES, key.namespace()),
-                policy -> Objects.requireNonNull(objects.get(policy)));
+    /** Throws any other failure. */
+    private void warnIfRefused(CopyKey key, MemberException e) {
+        if (e.reason() != MemberException.Reason.REFUSED
+                && e.reason() != MemberException.Reason.INVALID) {
+            throw e;
+        }
+        leader.warn(key, "RemotePeersRefused", String.valueOf(e.getMessage()));
     }
 
     private static boolean isWritable(MemberView view) {

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.peers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +39,9 @@ import java.util.stream.Stream;
 final class SupplementPlanner {
     /** With the value {@code false}, a policy matches only the pods of its own member. */
     static final String OPT_OUT = "portolan.dev/remote-peers";
+
+    /** The value of {@link ManagedMetadata#DERIVED} on a supplement. */
+    static final String DERIVED_AS = "remote-peers";
 
     /** Keeps a supplement below etcd's limit. */
     private static final int MAX_ADDRESSES = 10_000;
@@ -68,10 +73,15 @@ final class SupplementPlanner {
      */
     record Plan(Map<ResourceKey, Optional<Document>> writes, List<String> truncated) {}
 
+    /**
+     * @param workloads those with an admitted pod; empty if the supplement is truncated, when they
+     *     have no bound
+     */
     private record Evaluation(
             String version,
             PeerSelectors selectors,
             PeerSelectors.Supplement supplement,
+            Optional<Set<ResourceKey>> workloads,
             int room) {
         boolean holdsFor(Document policy, int newRoom) {
             return version.equals(versionOf(policy))
@@ -120,7 +130,9 @@ final class SupplementPlanner {
     Plan plan(Input input) {
         var plan = new Plan(new TreeMap<>(), new ArrayList<>());
         input.supplements().keySet().forEach(key -> plan.writes().put(key, Optional.empty()));
-        List<PeerSelectors.Pod> changed = evaluations.isEmpty() ? List.of() : changedPods(input);
+        Set<ResourceKey> workloads = evaluations.isEmpty() ? Set.of() : changedWorkloads(input);
+        List<PeerSelectors.Pod> changed =
+                Stream.concat(podsOf(workloads, last), podsOf(workloads, input)).toList();
         Map<ResourceKey, Evaluation> next = new HashMap<>();
         int room = input.maxAddresses();
         for (Document policy : input.policies()) {
@@ -141,7 +153,16 @@ final class SupplementPlanner {
                     || !evaluation.holdsFor(policy, room)
                     || changed.stream().anyMatch(evaluation.selectors()::matches)) {
                 boolean wasTruncated = evaluation != null && evaluation.supplement().isTruncated();
-                evaluation = evaluate(policy, input, room);
+                evaluation =
+                        evaluate(
+                                policy,
+                                input,
+                                room,
+                                Optional.ofNullable(evaluation)
+                                        .filter(before ->
+                                                before.version().equals(versionOf(policy)))
+                                        .flatMap(Evaluation::workloads)
+                                        .map(admitted -> Sets.union(admitted, workloads)));
                 if (evaluation.supplement().isTruncated() && !wasTruncated) {
                     plan.truncated().add(policy.name());
                 }
@@ -162,29 +183,41 @@ final class SupplementPlanner {
         return plan;
     }
 
-    /**
-     * Returns the pods whose labels, namespace labels or addresses have changed, in both versions.
-     */
-    private List<PeerSelectors.Pod> changedPods(Input input) {
+    /** Returns the workloads whose pods or namespace labels have changed. */
+    private Set<ResourceKey> changedWorkloads(Input input) {
         Map<ResourceKey, List<PodIdentity>> pods = input.pods().orElse(Map.of());
         Set<ResourceKey> workloads =
                 new HashSet<>(PersistentMap.changedKeys(last.pods().orElse(Map.of()), pods));
         PersistentMap.changedKeys(last.namespaceLabels(), input.namespaceLabels())
                 .forEach(relabelled ->
                         workloads.addAll(ResourceRanges.inNamespace(pods.keySet(), relabelled)));
-        return Stream.concat(podsOf(workloads, last), podsOf(workloads, input)).toList();
+        return workloads;
     }
 
-    private Evaluation evaluate(Document policy, Input input, int room) {
+    /**
+     * @param candidates the only workloads that can match, if an earlier evaluation tells
+     */
+    private Evaluation evaluate(
+            Document policy, Input input, int room, Optional<Collection<ResourceKey>> candidates) {
         var selectors = new PeerSelectors(policy);
         Set<ResourceKey> all = input.pods().orElseThrow().keySet();
-        Collection<ResourceKey> workloads =
-                selectors.hasNamespaceSelector() ? all : ResourceRanges.inNamespace(all, namespace);
+        Set<ResourceKey> matching =
+                candidates
+                        .orElseGet(() ->
+                                selectors.hasNamespaceSelector()
+                                        ? all
+                                        : ResourceRanges.inNamespace(all, namespace))
+                        .stream()
+                        .filter(workload ->
+                                podsOf(List.of(workload), input).anyMatch(selectors::matches))
+                        .collect(Collectors.toUnmodifiableSet());
+        PeerSelectors.Supplement supplement =
+                selectors.supplementFor(podsOf(matching, input).toList(), room);
         return new Evaluation(
                 versionOf(policy),
                 selectors,
-                selectors.supplementFor(
-                        podsOf(workloads, input).filter(selectors::matches).toList(), room),
+                supplement,
+                Optional.of(matching).filter(_ -> !supplement.isTruncated()),
                 room);
     }
 
@@ -222,7 +255,7 @@ final class SupplementPlanner {
     private Document manifest(ResourceKey key, Document policy, Document spec) {
         ObjectNode root = ObjectSkeleton.of("networking.k8s.io/v1", "NetworkPolicy", key);
         root.withObject("/metadata/labels")
-                .put(ManagedMetadata.DERIVED, "remote-peers")
+                .put(ManagedMetadata.DERIVED, DERIVED_AS)
                 .put(ImportNames.SOURCE_CLUSTER, source.value());
         root.withObject("/metadata/annotations").put(POLICY_VERSION, versionOf(policy));
         root.withArray("/metadata/ownerReferences")

@@ -106,6 +106,18 @@ class SupplementPlannerTest {
     }
 
     @Test
+    void keepsUnchangedPodsWhileOthersComeAndGo() {
+        admit("{'namespaceSelector': {}, 'podSelector': {'matchLabels': {'app': 'web'}}}");
+        assertThat(settle()).hasSize(2);
+
+        run(Namespace.of("new"), "web", "10.0.0.4");
+        assertThat(settle()).hasSize(2);
+        namespaces.put(Namespace.of("new"), Map.of());
+        pods.keySet().removeIf(workload -> workload.namespace().equals(OPS));
+        assertThat(settle()).containsExactly("10.0.0.1/32", "10.0.0.4/32");
+    }
+
+    @Test
     void unknownPodsStayAdmittedOnlyUntilThePolicyChanges() {
         admit("{'podSelector': {}}");
         assertThat(settle()).hasSize(2);

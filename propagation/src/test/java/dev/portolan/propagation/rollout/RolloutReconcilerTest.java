@@ -4,12 +4,29 @@ import static dev.portolan.propagation.rollout.StagedFederation.SETTINGS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.controller.Controller;
+import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.control.Term;
 import dev.portolan.model.policy.PropagationAnnotations;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WaveStatus;
+import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
+import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.desired.FederationFeed;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberStatusCache;
+import dev.portolan.propagation.observe.TestMemberViews;
+import dev.portolan.propagation.report.ServiceReporter;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Tests staged rollouts from the stored objects to the members' copies. */
@@ -91,6 +111,71 @@ class RolloutReconcilerTest {
         assertThat(federation.status("web").message())
                 .contains("waits for a: override \"zone\" fails");
         assertThat(federation.status("web").drained()).isEmpty();
+    }
+
+    @Test
+    void aFailedWaveDrainsTheRoutesToItsService() {
+        var canary = new ClusterName("a");
+        var route =
+                new MemberService(
+                        Namespace.of("shop"),
+                        MemberService.Spec.empty("ingresses:www", canary)
+                                .withEndpoints(
+                                        List.of(
+                                                new ServiceEndpoint(
+                                                        "192.0.2.1", Optional.of("web"), true))));
+        federation.put(
+                ResourceType.GLOBAL_NAMES,
+                "{'metadata': {'namespace': 'shop', 'name': 'www'}, 'spec': {'hostname':"
+                        + " 'shop.example.org', 'route': {'kind': 'Ingress', 'name': 'www'}}}");
+        federation.place("web", 2, SETTINGS + ", {'plural': 'services', 'name': 'web'}");
+        var leader =
+                new LeaderContext(
+                        federation.store,
+                        (_, _, _, _) -> {},
+                        new FederationFeed(),
+                        new MemberStatusCache(),
+                        new MemberStatusCache(),
+                        new FederationUid("ours"),
+                        MembersOptions.DEFAULTS,
+                        () -> Instant.EPOCH);
+        leader.views()
+                .put(
+                        TestMemberViews.withService(canary, route)
+                                .withFacts(
+                                        TestMemberViews.withSyncedType(
+                                                        canary,
+                                                        ResourceKey.of(
+                                                                ResourceType.INGRESSES, "www"))
+                                                .facts()));
+        var driver =
+                new VirtualTimeDriver(
+                        federation.store,
+                        new Term(1),
+                        leader.events(),
+                        List.of(
+                                FederationFeed.controller(_ -> leader.feed(), new KeptDeletions()),
+                                Controller.of(
+                                        "services",
+                                        Controller.Concurrency.PER_NAMESPACE,
+                                        _ -> new ServiceReporter(leader))));
+
+        for (List<String> drained : List.of(List.of("b"), List.of("a"), List.<String>of())) {
+            federation.edit(
+                    ResourceType.ROLLOUTS,
+                    "web-deployment",
+                    root -> root.withObject("/status").set("drained", Json.array(drained)));
+            driver.advance(Duration.ofSeconds(5));
+
+            assertThat(
+                            MemberService.read(
+                                            federation.get(
+                                                    ResourceType.MEMBER_SERVICES,
+                                                    "ingresses:www.a"))
+                                    .spec()
+                                    .drained())
+                    .isEqualTo(drained.contains("a"));
+        }
     }
 
     @Test

@@ -54,7 +54,7 @@ final class StagedFederation implements AutoCloseable {
 
     final List<String> eventReasons = new ArrayList<>();
 
-    private final InMemoryStore store = new InMemoryStore();
+    final InMemoryStore store = new InMemoryStore();
     private final Map<ClusterName, MemberView> views = new HashMap<>();
     private final FederationIndex index = new FederationIndex();
     private Instant now = RolloutScenario.START;
@@ -181,7 +181,7 @@ final class StagedFederation implements AutoCloseable {
                                 Optional.empty()));
     }
 
-    private Document get(ResourceType type, String name) {
+    Document get(ResourceType type, String name) {
         return store.get(new ResourceKey(type, SHOP, name), ReadConsistency.LOCAL)
                 .orElseThrow()
                 .content();

@@ -160,6 +160,7 @@ spec:
                         address: {type: string, description: An IP address.}
                         port: {type: integer, format: int32, description: An HTTP port.}
                     dnsError: {type: string, description: The reason why clusterset.local does not resolve in the agent's pod; absent if it resolves.}
+                    dnsFromLocalResolver: {type: boolean, description: Whether the member's standby resolver or gateway has answered instead of a control node.}
                     gateway:
                       type: object
                       description: The report of the managed gateway.
