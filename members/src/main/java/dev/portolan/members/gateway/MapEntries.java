@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * HAProxy's map, merged from the entries of many objects. A key that they give different values has
- * none. A change costs only its own entries. Not thread-safe.
+ * HAProxy's map, merged from the entries of many objects. A key that several claim has no value,
+ * except for an address of several pods in one namespace. A change costs only its own entries. Not
+ * thread-safe.
  */
 final class MapEntries {
     private PersistentMap<String, String> merged = PersistentMap.empty();
