@@ -40,6 +40,7 @@
     <module>propagation</module>
     <module>autoscaling</module>
     <module>xds</module>
+    <module>integrations</module>
     <module>compat</module>
     <module>cli</module>
     <module>config</module>
@@ -298,6 +299,11 @@
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-xds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-integrations</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -101,6 +101,10 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
+      <artifactId>portolan-integrations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
       <artifactId>portolan-compat</artifactId>
     </dependency>
     <dependency>

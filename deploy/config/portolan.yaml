@@ -66,6 +66,8 @@ inventory:                          # see docs/guides/cluster-inventory.md
   namespace: portolan-system        # holds a ClusterProfile for each member
   clusterSet: portolan              # the members' ClusterProperty clusterset.k8s.io
   accessProvider: secretreader      # the credential plugin that readers of a profile use
+alerts:                             # see docs/guides/alert-policies.md
+  maxMembersPercent: 50             # the share of the usable members that alerts may take out
 storage:                            # storage limits for API clients; see docs/reference/limits.md
   namespace: {objects: 10000, megabytes: 32}
   # total: {objects: 100000, megabytes: 192}   # by default, this much for each GiB of heap

@@ -74,6 +74,7 @@ function memberHealth({ spec, status }: MemberCluster): Health {
   if (serving === "False") return { tone: "bad", label: "Lost" };
   if (ready !== "True") return { tone: serving === "True" ? "warn" : "bad", label: "Not ready" };
   if (spec.taints?.some((taint) => taint.key === "portolan.dev/drained")) return { tone: "warn", label: "Drained" };
+  if (status?.alerts?.some((alert) => alert.state !== "Reported")) return { tone: "warn", label: "Alert" };
   if (condition(status, "AgentReady")?.status === "False") return { tone: "warn", label: "No agent" };
   return { tone: "good", label: "Ready" };
 }

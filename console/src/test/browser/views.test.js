@@ -101,6 +101,24 @@ test("a click on a member shows what its loss would do", async () => {
   await screenshot(page, "what-if");
 });
 
+test("a member names its alert", async () => {
+  const alerted = await open(await admin.link());
+  const alerts = [{ policy: "errors", name: "HighErrorRate", state: "Limited", actions: { taint: "NoSchedule" } }];
+  const status = { conditions: [{ type: "Ready", status: "True" }], alerts };
+  const items = [{ metadata: { name: "gcp-london", resourceVersion: "1" }, spec: { region: "europe-west2" }, status }];
+  await alerted.route(
+    /memberclusters/,
+    (route) =>
+      route.request().url().includes("watch=") ||
+      route.fulfill({ json: { metadata: { resourceVersion: "1" }, items } }),
+  );
+  await alerted.reload();
+  await row(alerted, "Members", "gcp-london", "Alert");
+  await alerted.getByRole("button", { name: "gcp-london" }).click();
+  await text(alerted, /HighErrorRate: taint NoSchedule \(AlertPolicy errors\)\. The member keeps/);
+  await alerted.close();
+});
+
 test("a placement has scores as bars, a runner-up and the reasons for refusals", async () => {
   await page.getByRole("link", { name: "Workloads" }).click();
   await (await row(page, "Workloads", "frontend")).click();

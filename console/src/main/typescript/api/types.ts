@@ -22,6 +22,13 @@ export interface Resources {
   memory?: string;
 }
 
+export interface MemberAlert {
+  policy: string;
+  name: string;
+  state: "Enforced" | "Limited" | "Reported";
+  actions: { scorePenalty?: number; taint?: string; divertTraffic?: boolean; holdRollouts?: boolean };
+}
+
 export interface MemberCluster extends ApiObject {
   spec: { provider?: string; region?: string; taints?: { key: string }[] };
   status?: {
@@ -30,6 +37,7 @@ export interface MemberCluster extends ApiObject {
     nodeShapes?: { allocatable?: Resources; free?: Resources; count: number }[];
     latency?: { to: string; p50Millis?: number; p99Millis?: number }[];
     unreachable?: string[];
+    alerts?: MemberAlert[];
   };
 }
 

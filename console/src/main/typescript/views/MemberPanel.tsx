@@ -1,7 +1,7 @@
 import { url } from "../api/client";
 import { useQuery } from "../api/hooks";
 import { keyOf } from "../api/informer";
-import type { Placement, WhatIf } from "../api/types";
+import type { MemberAlert, Placement, WhatIf } from "../api/types";
 import { count, millis, sum } from "../format";
 import { type Member, readyOn, workloadName } from "../model";
 import { href } from "../route";
@@ -37,6 +37,15 @@ export function MemberPanel({ name, member, placements, namespace }: Props) {
           </Note>
         )}
       </header>
+      {!!status?.alerts?.length && (
+        <Section title="Alerts">
+          {status.alerts.map((alert) => (
+            <p key={alert.policy} class="problem warn">
+              <strong>{alert.name}</strong>: {describeAlert(alert)}
+            </p>
+          ))}
+        </Section>
+      )}
       {loss.error?.code === 403 ? (
         <Section title="Your replicas here">
           <Note>Simulating the loss of a member needs the permission to list placements in all namespaces.</Note>
@@ -68,6 +77,21 @@ export function MemberPanel({ name, member, placements, namespace }: Props) {
       )}
     </>
   );
+}
+
+function describeAlert({ policy, state, actions }: MemberAlert) {
+  const asked = [
+    actions.scorePenalty && `lower the score by ${actions.scorePenalty}`,
+    actions.taint && `taint ${actions.taint}`,
+    actions.divertTraffic && "divert traffic",
+    actions.holdRollouts && "hold rollouts",
+  ];
+  const outcome = {
+    Enforced: "",
+    Limited: " The member keeps its work and traffic, because too many others are out.",
+    Reported: " The policy only reports.",
+  };
+  return `${asked.filter(Boolean).join(", ")} (AlertPolicy ${policy}).${outcome[state]}`;
 }
 
 type Change = WhatIf["changes"][number];

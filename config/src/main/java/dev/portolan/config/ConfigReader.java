@@ -70,6 +70,12 @@ public final class ConfigReader {
                 dns(),
                 members(),
                 inventory(),
+                new PortolanConfig.Alerts(
+                        settings.number(
+                                "alerts.maxMembersPercent",
+                                PortolanConfig.Alerts.DEFAULTS.maxMembersPercent(),
+                                0,
+                                100)),
                 volumes(),
                 telemetry());
     }

@@ -27,6 +27,7 @@ public record PortolanConfig(
         Dns dns,
         Members members,
         Inventory inventory,
+        Alerts alerts,
         Volumes volumes,
         Telemetry telemetry) {
 
@@ -305,6 +306,16 @@ public record PortolanConfig(
     public record Inventory(String namespace, String clusterSet, String accessProvider) {
         public static final Inventory DEFAULTS =
                 new Inventory("portolan-system", "portolan", "secretreader");
+    }
+
+    /**
+     * The limit on what AlertPolicies do.
+     *
+     * @param maxMembersPercent the share of the usable members that alerts may taint or divert
+     *     traffic from, rounded down
+     */
+    public record Alerts(int maxMembersPercent) {
+        public static final Alerts DEFAULTS = new Alerts(50);
     }
 
     /**

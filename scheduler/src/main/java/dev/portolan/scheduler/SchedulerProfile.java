@@ -27,6 +27,7 @@ import dev.portolan.scheduler.filter.TaintFilter;
 import dev.portolan.scheduler.filter.VolumeAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAntiAffinityFilter;
+import dev.portolan.scheduler.score.AlertScorer;
 import dev.portolan.scheduler.score.ClientLatencyScorer;
 import dev.portolan.scheduler.score.ClusterScorer;
 import dev.portolan.scheduler.score.FreeCapacityScorer;
@@ -99,6 +100,7 @@ public record SchedulerProfile(
                         new StorageAffinityScorer(),
                         new WorkloadAffinityScorer(),
                         new PluginScorer(),
+                        new AlertScorer(),
                         RateScorer.cost(),
                         RateScorer.carbon(),
                         new StabilityScorer()),

@@ -12,6 +12,7 @@ import static dev.portolan.scheduler.SchedulerFixture.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.AlertActions;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests of the whole algorithm on workloads that are not placed yet. */
 final class SchedulerTest {
@@ -45,6 +47,44 @@ final class SchedulerTest {
                 .isEqualTo(
                         "fra has the taint gpu:NoSchedule, which PlacementPolicy shop/all does not"
                                 + " tolerate");
+    }
+
+    @Test
+    void avoidsClustersWithAlertsAndNamesTheAlerts() {
+        Plan plan =
+                decide(
+                        aFleet(
+                                aCluster("dub")
+                                        .withCores(64)
+                                        .withAlert(
+                                                "PacketDrops",
+                                                new AlertActions(
+                                                        50, Optional.empty(), false, false)),
+                                aCluster("fra")
+                                        .withCores(64)
+                                        .withAlert(
+                                                "HighErrorRate",
+                                                new AlertActions(
+                                                        0,
+                                                        Optional.of(Taint.Effect.NoSchedule),
+                                                        false,
+                                                        false)),
+                                aCluster("lon").withCores(4)),
+                        aDeployment("web")
+                                .withReplicas(2)
+                                .requesting("1", "1Gi")
+                                .requestWith(aPolicy("p").dividing(Division.Pack)));
+
+        assertThat(shares(plan)).isEqualTo(Map.of("lon", 2));
+        assertThat(verdict(plan, "dub").scores())
+                .contains(
+                        new PlacementVerdict.Score(
+                                "alerts",
+                                50,
+                                4,
+                                "alert PacketDrops (AlertPolicy policy) costs 50 points"));
+        assertThat(verdict(plan, "fra").reason())
+                .contains("portolan.dev/alert=policy:NoSchedule from the alert HighErrorRate");
     }
 
     @Test

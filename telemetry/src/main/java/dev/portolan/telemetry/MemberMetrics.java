@@ -1,5 +1,6 @@
 package dev.portolan.telemetry;
 
+import dev.portolan.model.cluster.MemberAlert;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
@@ -33,6 +34,11 @@ final class MemberMetrics {
     private static final Family FREE =
             new Family("portolan_member_free", "CPU cores or memory bytes that no pod requests.");
 
+    private static final Family ALERTS =
+            new Family(
+                    "portolan_member_alerts",
+                    "AlertPolicies that match a firing alert about the member.");
+
     private MemberMetrics() {}
 
     static void add(GaugeSamples samples, MemberCluster member) {
@@ -44,6 +50,15 @@ final class MemberMetrics {
                 .filter(condition -> !condition.reason().equals("NoAgent"))
                 .ifPresent(condition -> samples.add(AGENT_READY, labels, condition.isTrue()));
         samples.add(UNREACHABLE_PEERS, labels, member.status().unreachable().size());
+        for (MemberAlert.State state : MemberAlert.State.values()) {
+            samples.add(
+                    ALERTS,
+                    labels.add("state", state.name()),
+                    (double)
+                            member.status().alerts().stream()
+                                    .filter(alert -> alert.state() == state)
+                                    .count());
+        }
         addResources(samples, ALLOCATABLE, labels, member.status().allocatable(), 1);
         for (NodeShape shape : member.status().nodeShapes()) {
             addResources(samples, FREE, labels, shape.free(), shape.count());

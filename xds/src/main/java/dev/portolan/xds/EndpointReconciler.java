@@ -95,7 +95,7 @@ final class EndpointReconciler implements Reconciler<EndpointWatches.Key> {
         return List.of(
                 member.spec(),
                 member.isServing(),
-                member.isDrained(),
+                member.divertsTraffic(),
                 member.status().unreachable(),
                 member.status().latency(),
                 member.gatewayStatus());

@@ -2,6 +2,7 @@ package dev.portolan.api.admission;
 
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScalingSchedule;
+import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
@@ -61,6 +62,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     Map.entry(ResourceType.RESOURCE_INTERPRETERS, ResourceInterpreter::validate),
                     Map.entry(ResourceType.SCALING_SCHEDULES, ScalingSchedule::read),
                     Map.entry(ResourceType.GLOBAL_NAMES, GlobalName::read),
+                    Map.entry(ResourceType.ALERT_POLICIES, AlertPolicy::read),
                     Map.entry(ResourceType.ZONE_DELEGATIONS, ZoneDelegation::read),
                     Map.entry(ResourceType.DNS_ENDPOINTS, DnsEndpoint::read),
                     Map.entry(ResourceType.PLACEMENT_PLUGINS, PlacementPlugin::read));

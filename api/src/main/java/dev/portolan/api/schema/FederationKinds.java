@@ -24,6 +24,7 @@ final class FederationKinds {
                     "globalnames",
                     "scalingschedules",
                     "zonedelegations",
+                    "alertpolicies",
                     "placements",
                     "rollouts",
                     "memberservices",

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
+import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
@@ -75,6 +76,8 @@ class BundledCrdsTest {
                 Arguments.of("placementplugins", "spec", PlacementPlugin.Spec.class),
                 Arguments.of("resourceinterpreters", "spec", ResourceInterpreter.Spec.class),
                 Arguments.of("globalnames", "spec", GlobalName.Spec.class),
+                Arguments.of("alertpolicies", "spec", AlertPolicy.Spec.class),
+                Arguments.of("alertpolicies", "status", AlertPolicy.Status.class),
                 Arguments.of("zonedelegations", "spec", ZoneDelegation.Spec.class),
                 Arguments.of("dnsendpoints", "spec", DnsEndpoint.Spec.class),
                 Arguments.of("rebalances", "status", Rebalance.Status.class),

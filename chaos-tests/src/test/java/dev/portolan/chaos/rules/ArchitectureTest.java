@@ -70,6 +70,7 @@ class ArchitectureTest {
                     Map.entry("replication", Set.of("model", "controller", "members")),
                     Map.entry("propagation", Set.of("model", "controller", "members")),
                     Map.entry("autoscaling", Set.of("model", "controller")),
+                    Map.entry("integrations", Set.of("model", "controller", "api")),
                     Map.entry("xds", Set.of("model", "controller", "api", "propagation")),
                     Map.entry("compat", Set.of("model", "controller", "api")),
                     Map.entry(
@@ -114,6 +115,7 @@ class ArchitectureTest {
                                     "autoscaling",
                                     "telemetry",
                                     "xds",
+                                    "integrations",
                                     "compat",
                                     "cli",
                                     "api",

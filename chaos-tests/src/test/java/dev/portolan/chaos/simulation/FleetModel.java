@@ -229,7 +229,8 @@ final class FleetModel {
                             List.of(),
                             Optional.empty(),
                             List.of(),
-                            Map.of())
+                            Map.of(),
+                            List.of())
                     : previous;
         }
         Condition ready =
@@ -263,7 +264,8 @@ final class FleetModel {
                 List.of(),
                 Optional.empty(),
                 List.of(),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     private List<Placement.ClusterStatus> clusterStatuses(Placement placement, Instant now) {

@@ -167,7 +167,9 @@ record FederationStatus(
                         .orElse("-");
         return new MemberRow(
                 member.name().value(),
-                state(member, MemberCluster.READY) + (member.isDrained() ? ",Drained" : ""),
+                state(member, MemberCluster.READY)
+                        + (member.isDrained() ? ",Drained" : "")
+                        + (member.status().alerts().isEmpty() ? "" : ",Alert"),
                 member.spec().mode().name(),
                 state(member, MemberCluster.AGENT_READY),
                 member.spec().region(),

@@ -179,6 +179,7 @@ record DemoNodes(
                         List.of()),
                 new PortolanConfig.Members(Duration.ofSeconds(3), Duration.ofMillis(500)),
                 PortolanConfig.Inventory.DEFAULTS,
+                PortolanConfig.Alerts.DEFAULTS,
                 new PortolanConfig.Volumes(Duration.ofMillis(500)),
                 telemetry);
     }

@@ -25,6 +25,7 @@ import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.diff.DiffRoute;
 import dev.portolan.dns.DnsServer;
+import dev.portolan.integrations.alerts.AlertWebhook;
 import dev.portolan.members.pull.AgentEndpoint;
 import dev.portolan.members.pull.AgentRegistry;
 import dev.portolan.members.pull.PullProtocol;
@@ -135,6 +136,7 @@ final class ApiWiring {
                                 List.of(
                                         diffRoute(),
                                         ServiceRoutesQuery.of(store),
+                                        AlertWebhook.of(store, core.telemetry().events(), clock),
                                         DnsLookupRoute.of(
                                                 dns,
                                                 store,

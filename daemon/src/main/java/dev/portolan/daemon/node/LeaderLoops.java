@@ -14,6 +14,7 @@ import dev.portolan.control.engines.ControlNode;
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.dns.names.GlobalNameStatusController;
+import dev.portolan.integrations.alerts.AlertController;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.pull.AgentTunnels;
@@ -241,6 +242,9 @@ final class LeaderLoops implements AutoCloseable {
                         store, api.router(), api.kinds(), events, clock, environment.random()));
         controllers.add(KubeFedController.of(store, api.router(), api.kinds(), events, clock));
         controllers.add(autoscaling(members, api));
+        controllers.add(
+                AlertController.of(
+                        store, events, clock, ports.config().alerts().maxMembersPercent()));
         return controllers;
     }
 

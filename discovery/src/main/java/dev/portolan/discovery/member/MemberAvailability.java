@@ -10,7 +10,7 @@ import java.util.Optional;
  * The ability of a member cluster to take traffic.
  *
  * @param ready whether its pods serve, even if its API server is unreachable
- * @param drained whether the whole cluster is being drained
+ * @param drained whether the whole cluster is being drained, or an alert diverts its traffic
  * @param loadPercent the higher of its CPU and memory utilization, rounded to 5% so that jitter
  *     does not change DNS answers
  * @param servingSince the time it started serving; empty if it is not serving or started long ago
@@ -31,7 +31,10 @@ public record MemberAvailability(
 
     public static MemberAvailability of(MemberCluster member) {
         return new MemberAvailability(
-                member.isServing(), member.isDrained(), loadPercent(member), member.servingSince());
+                member.isServing(),
+                member.divertsTraffic(),
+                loadPercent(member),
+                member.servingSince());
     }
 
     private static int loadPercent(MemberCluster member) {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A Kubernetes cluster that belongs to the federation ({@code portolan.dev/v1alpha1
@@ -136,6 +138,7 @@ public record MemberCluster(
      *     those that are always watched, each as {@code plural.group}
      * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen;
      *     see {@link #UNLISTED}
+     * @param alerts the firing alerts, by the name of their policy
      */
     public record Status(
             List<Condition> conditions,
@@ -154,7 +157,8 @@ public record MemberCluster(
             List<NodePool> nodePools,
             Optional<Map<String, Integer>> adoptable,
             List<String> appliedTypes,
-            Map<String, List<String>> volumeClaims) {
+            Map<String, List<String>> volumeClaims,
+            List<MemberAlert> alerts) {
         /**
          * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to
          * list.
@@ -179,7 +183,8 @@ public record MemberCluster(
                         List.of(),
                         Optional.empty(),
                         List.of(),
-                        Map.of());
+                        Map.of(),
+                        List.of());
 
         public Status {
             conditions = List.copyOf(conditions);
@@ -194,6 +199,7 @@ public record MemberCluster(
             adoptable = adoptable == null ? Optional.empty() : adoptable.map(Map::copyOf);
             appliedTypes = List.copyOf(appliedTypes);
             volumeClaims = ImmutableCopy.of(volumeClaims);
+            alerts = List.copyOf(alerts);
         }
 
         /** Returns the names of a namespace's bound claims, or only {@link #UNLISTED}. */
@@ -322,6 +328,34 @@ public record MemberCluster(
     /** Returns true if the member has the taint {@link Taint#DRAINED}. */
     public boolean isDrained() {
         return spec.taints().stream().anyMatch(taint -> taint.key().equals(Taint.DRAINED));
+    }
+
+    /** Returns the taints of the spec, and those of firing alerts. */
+    public List<Taint> taints() {
+        return status.alerts().isEmpty()
+                ? spec.taints()
+                : Stream.concat(
+                                spec.taints().stream(),
+                                status.alerts().stream().flatMap(alert -> alert.taint().stream()))
+                        .toList();
+    }
+
+    /** Returns true if clients should use the member only while no other serves. */
+    public boolean divertsTraffic() {
+        return isDrained() || alertThat(AlertActions::divertTraffic).isPresent();
+    }
+
+    /** Returns the highest penalty of the firing alerts, from 0 to 100. */
+    public int scorePenalty() {
+        return status.alerts().stream()
+                .mapToInt(alert -> alert.effective().scorePenalty())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the first alert that has an effect. */
+    public Optional<MemberAlert> alertThat(Predicate<AlertActions> effect) {
+        return status.alerts().stream().filter(alert -> effect.test(alert.effective())).findFirst();
     }
 
     /** Returns the time at which the member became Ready; empty if it is not Ready. */

@@ -14,6 +14,9 @@ public record Taint(String key, String value, Effect effect) {
     /** The key of the taint that an operator sets to drain all workloads from a cluster. */
     public static final String DRAINED = "portolan.dev/drained";
 
+    /** The key of the taint that an {@link AlertPolicy} gives to a cluster. */
+    public static final String ALERT = "portolan.dev/alert";
+
     public enum Effect {
         /** Prevents new placements. */
         NoSchedule,

@@ -95,6 +95,8 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "resourceinterpreters");
     public static final ResourceType PLACEMENTS = new ResourceType(PORTOLAN_GROUP, "placements");
     public static final ResourceType ROLLOUTS = new ResourceType(PORTOLAN_GROUP, "rollouts");
+    public static final ResourceType ALERT_POLICIES =
+            new ResourceType(PORTOLAN_GROUP, "alertpolicies");
     public static final ResourceType ZONE_DELEGATIONS =
             new ResourceType(PORTOLAN_GROUP, "zonedelegations");
     public static final ResourceType GLOBAL_NAMES = new ResourceType(PORTOLAN_GROUP, "globalnames");

@@ -81,6 +81,7 @@ final class DerivedObjects {
                 cluster.labels(),
                 cluster.spec(),
                 cluster.isServing(),
+                cluster.divertsTraffic(),
                 cluster.status().unreachable(),
                 cluster.status().clusterId(),
                 cluster.gatewayStatus().map(GatewayStatus::addresses),

@@ -161,7 +161,7 @@ public final class ImportRoutes {
         if (member == null || !member.isServing()) {
             return State.NotServing;
         }
-        return member.isDrained() || service.drained() ? State.Drained : State.Healthy;
+        return member.divertsTraffic() || service.drained() ? State.Drained : State.Healthy;
     }
 
     /**

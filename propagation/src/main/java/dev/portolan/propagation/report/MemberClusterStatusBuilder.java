@@ -141,7 +141,8 @@ final class MemberClusterStatusBuilder {
                                                 || !adoptable.isEmpty())
                         : before.adoptable(),
                 AppliedTypes.next(before, view, placedTypes),
-                volumeClaims(before, view));
+                volumeClaims(before, view),
+                before.alerts());
     }
 
     /**

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.cluster.AlertActions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +95,13 @@ public final class RolloutController implements Reconciler<ResourceKey> {
             }
         }
         for (ClusterName member : change.members()) {
-            change.rerenderedIn(member).stream().flatMap(after::templatesWith).forEach(enqueue);
+            Collection<ResourceKey> affected =
+                    change.changes(
+                                    member,
+                                    found -> found.cluster().alertThat(AlertActions::holdRollouts))
+                            ? change.after().intents().byMember().get(member)
+                            : change.rerenderedIn(member);
+            affected.stream().flatMap(after::templatesWith).forEach(enqueue);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.portolan.model.rollout.WorkloadVersion;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The input of one step of {@link RolloutDecider}.
@@ -16,6 +17,7 @@ import java.util.Objects;
  * @param members the members that the workload is placed on
  * @param shares the replicas that its Placement gives each member
  * @param mayStartWave false while the workload is paused or an edit is not complete
+ * @param alert the alert that keeps waves from starting and passing, as a clause
  * @param watchedSince the time at which this node became the leader. No deadline runs before it,
  *     because nothing is applied while there is no leader
  */
@@ -26,6 +28,7 @@ record RolloutInput(
         Map<ClusterName, MemberObservation> members,
         Map<ClusterName, Integer> shares,
         boolean mayStartWave,
+        Optional<String> alert,
         Instant watchedSince,
         Instant now) {
 

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.rollout;
 
+import dev.portolan.model.cluster.AlertActions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
@@ -160,8 +161,24 @@ final class RolloutReconciler {
                         inspector.observe(workload, rule, status, pass.snapshot(), pass.views()),
                         workload.shares(),
                         mayStartWave,
+                        holdingAlert(workload, pass.snapshot()),
                         leaderSince,
                         pass.now()));
+    }
+
+    private static Optional<String> holdingAlert(
+            StagedWorkload workload, FederationSnapshot snapshot) {
+        return workload.shares().keySet().stream()
+                .sorted()
+                .flatMap(name ->
+                        snapshot
+                                .members()
+                                .find(name)
+                                .flatMap(member ->
+                                        member.cluster().alertThat(AlertActions::holdRollouts))
+                                .map(alert -> alert.display() + " fires for " + name)
+                                .stream())
+                .findFirst();
     }
 
     private Edit toEdit(StagedWorkload workload, Rollout.Status status, Pass pass) {

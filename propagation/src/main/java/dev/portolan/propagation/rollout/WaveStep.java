@@ -65,6 +65,9 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
             if (rule.approval() && wave.approvedBy().isEmpty()) {
                 return stay(wave, State.AwaitingApproval, "waits for an approval");
             }
+            if (input.alert().isPresent()) {
+                return stay(wave, State.Pending, "waits, because " + input.alert().get());
+            }
             Instant opens = rule.earliestStart(input.now());
             if (opens.isAfter(input.now())) {
                 return stay(wave, State.AwaitingWindow, "waits for its window at " + opens)
@@ -126,6 +129,10 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
         }
 
         private WaveStep soak(WaveStatus healthy, List<MemberProgress> judged) {
+            if (input.alert().isPresent()) {
+                // The soak time begins again once the alert ends.
+                return stay(healthy, State.Updating, "waits, because " + input.alert().get());
+            }
             WaveStatus wave = healthy.enter(State.Soaking, input.now());
             Instant end = wave.healthyAt().orElse(input.now()).plus(rule.soakTime());
             // A stored state may be that of an earlier leader. Only an observation lets it pass.

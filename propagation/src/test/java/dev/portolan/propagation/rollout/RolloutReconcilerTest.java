@@ -179,6 +179,33 @@ class RolloutReconcilerTest {
     }
 
     @Test
+    void anAlertKeepsAWaveFromStartingAndRestartsItsSoak() {
+        String member =
+                "{'metadata': {'name': 'b'}, 'spec': {'endpoint': 'https://a'}, 'status':"
+                    + " {'alerts': [%s]}}";
+        String alert =
+                "{'policy': 'errors', 'name': 'HighErrorRate', 'state': 'Enforced', 'actions':"
+                    + " {'holdRollouts': true}}";
+        federation.policy("1m", "");
+        federation.deployment("web", "app:2");
+
+        for (String canaryImage : List.of("app:1", "app:2")) {
+            federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted(alert));
+            federation.settle();
+            federation.passAfter(3_600);
+            assertThat(federation.status("web").message())
+                    .isEqualTo(
+                            "wave canary of version 2 waits, because alert HighErrorRate"
+                                + " (AlertPolicy errors) fires for b");
+            assertThat(federation.images("web")).containsExactly(canaryImage, "app:1");
+
+            federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted(""));
+            federation.settle();
+            assertThat(federation.status("web").message()).endsWith("soaks for 1m");
+        }
+    }
+
+    @Test
     void sharedConfigurationReachesAMemberWithTheLastOfItsWorkloads() {
         deploy("api");
         federation.settings("green");

@@ -141,6 +141,7 @@ final class RolloutScenario {
                                 observations,
                                 Maps.toMap(members.keySet(), name -> shares.getOrDefault(name, 2)),
                                 mayStartWave,
+                                Optional.empty(),
                                 watchedSince,
                                 now));
         status = Document.parse(Json.document(step.status()).toBytes()).read(Rollout.Status.class);

@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -42,9 +43,18 @@ public final class TaintFilter implements ClusterFilter {
                         context.member(cluster).name()
                                 + " has the taint "
                                 + taint.display()
+                                + causeOf(taint, context.member(cluster))
                                 + ", which "
                                 + context.request().policy().display()
                                 + " does not tolerate")
+                .orElse("");
+    }
+
+    private static String causeOf(Taint taint, MemberCluster member) {
+        return member.status().alerts().stream()
+                .filter(alert -> alert.taint().equals(Optional.of(taint)))
+                .map(alert -> " from the alert " + alert.name())
+                .findFirst()
                 .orElse("");
     }
 
@@ -52,7 +62,7 @@ public final class TaintFilter implements ClusterFilter {
     private static Optional<Taint> strictestUntolerated(SchedulingContext context, int cluster) {
         PlacementPolicy.Spec policy = context.request().policy().spec();
         Optional<Taint> strictest = Optional.empty();
-        for (Taint taint : context.member(cluster).spec().taints()) {
+        for (Taint taint : context.member(cluster).taints()) {
             boolean tolerated =
                     taint.key().equals(Taint.UNREACHABLE)
                             || policy.tolerations().stream()

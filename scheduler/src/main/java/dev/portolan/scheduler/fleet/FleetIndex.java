@@ -37,6 +37,7 @@ public final class FleetIndex {
     private final RoundTripTimes roundTripTimes;
     private final List<Integer> notReady;
     private final List<Integer> tainted;
+    private final boolean hasScorePenalty;
     private final List<Integer> suspended;
     private final Map<Set<String>, BitSet> byApis = new HashMap<>();
     private final BoundedMemoizer<ClusterAffinity, BitSet> allowed =
@@ -58,9 +59,10 @@ public final class FleetIndex {
         }
         this.notReady = indexesMatching(member -> !member.isReady());
         this.suspended = indexesMatching(member -> member.spec().suspend());
+        this.hasScorePenalty = members.stream().anyMatch(member -> member.scorePenalty() > 0);
         this.tainted =
                 indexesMatching(member ->
-                        member.spec().taints().stream()
+                        member.taints().stream()
                                 .anyMatch(taint -> !taint.key().equals(Taint.UNREACHABLE)));
         this.capacities = capacitiesOf(members, MemberNodes::existing);
         this.hasNodeGroups =
@@ -139,6 +141,11 @@ public final class FleetIndex {
     /** Returns the clusters with a taint other than the unreachable taint. */
     public List<Integer> tainted() {
         return tainted;
+    }
+
+    /** Returns true if an alert lowers the score of any cluster. */
+    public boolean hasScorePenalty() {
+        return hasScorePenalty;
     }
 
     /** Returns the clusters that do not serve all of these kinds. */

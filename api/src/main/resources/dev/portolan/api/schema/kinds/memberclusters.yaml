@@ -135,6 +135,17 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
+                alerts:
+                  type: array
+                  description: The AlertPolicies that match a firing alert about the cluster.
+                  items:
+                    type: object
+                    required: [policy, name, state, actions]
+                    properties:
+                      policy: {type: string, description: The name of the AlertPolicy.}
+                      name: {type: string, description: The name of the oldest matching alert.}
+                      state: {type: string, enum: [Enforced, Limited, Reported], description: "Limited means that taint and divertTraffic do not apply, because too many members are out. Reported means that no action applies."}
+                      actions: {$ref: dev.portolan.AlertActions, description: The actions that the policy asks for.}
                 appliedTypes:
                   type: array
                   description: The resource types that may have been propagated to the cluster, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.

@@ -641,3 +641,11 @@ dev.portolan.Recovery:
     enforcedRpoSeconds: {type: integer, format: int64, minimum: 0, description: "The RPO that the old primary enforced for the new one, until lostUntil reflects it."}
     startTime: {type: string, format: date-time, description: The time at which the old primary was found not ready or was asked to stop.}
     durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start until the new primary was writable, rounded up."}
+dev.portolan.AlertActions:
+  type: object
+  description: The effects of a firing alert on its member.
+  properties:
+    scorePenalty: {type: integer, format: int32, minimum: 0, maximum: 100, description: The points that the member loses in the score alerts.}
+    taint: {type: string, enum: [NoSchedule, NoExecute], description: "The effect of the taint portolan.dev/alert, whose value is the policy's name."}
+    divertTraffic: {type: boolean, description: Whether DNS and imports use the member only if no other serves.}
+    holdRollouts: {type: boolean, description: Whether the staged rollouts of the member's workloads wait.}

@@ -174,7 +174,7 @@ public final class CommitBuilder {
         MemberCluster member = cache.members().get(cluster);
         return member == null
                 || member.lostSince().isPresent()
-                || member.spec().taints().stream()
+                || member.taints().stream()
                         .anyMatch(taint -> taint.effect() == Taint.Effect.NoExecute);
     }
 

@@ -35,6 +35,7 @@ record ClusterDigest(
         Optional<Instant> lostSince,
         Map<String, String> labels,
         List<Taint> taints,
+        int scorePenalty,
         boolean suspended,
         List<String> topology,
         Map<String, String> storageClasses,
@@ -69,7 +70,8 @@ record ClusterDigest(
                 member.isReady(),
                 member.lostSince(),
                 member.labels(),
-                member.spec().taints(),
+                member.taints(),
+                member.scorePenalty(),
                 member.spec().suspend(),
                 List.of(
                         member.spec().provider(),

@@ -248,7 +248,7 @@ public final class WorkQueue {
         return placement.status().unplaced() == 0
                 && placement.spec().clusters().stream()
                         .flatMap(share -> Stream.ofNullable(cache.members().get(share.cluster())))
-                        .flatMap(member -> member.spec().taints().stream())
+                        .flatMap(member -> member.taints().stream())
                         .filter(taint -> taint.effect() == Taint.Effect.NoExecute)
                         .allMatch(taint ->
                                 policy.spec().tolerations().stream()

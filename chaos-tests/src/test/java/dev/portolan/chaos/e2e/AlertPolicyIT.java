@@ -1,0 +1,316 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LabLayout;
+import dev.portolan.model.resource.Json;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Follows the guide to alert policies with a real Prometheus and Alertmanager. */
+@EndToEnd
+@Tag("long")
+class AlertPolicyIT {
+    private static final String POLICIES =
+            LabFederation.ROOT.resolve("deploy/examples/alert-policies.yaml").toString();
+    private static final String ALERTMANAGER = "127.0.0.1:19093";
+
+    /** Each pod of web calls itself, and counts the failures. */
+    private static final String WORKLOADS =
+            """
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: web}
+            spec:
+              replicas: 3
+              selector: {matchLabels: {app: web}}
+              template:
+                metadata: {labels: {app: web}}
+                spec:
+                  terminationGracePeriodSeconds: 0
+                  containers:
+                    - name: main
+                      image: busybox:1
+                      env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                      command:
+                        - sh
+                        - -c
+                        - |
+                          cd /tmp; echo ${NODE%-2} >index.html; httpd -p 8080; errors=0
+                          while sleep 0.5; do
+                            wget -qO/dev/null 127.0.0.1:8080 || let errors++
+                            echo http_errors_total $errors >next; mv next metrics
+                          done
+            ---
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker}, spec: {replicas: 0, PODS(worker)}}
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 8080}]}}
+            ---
+            {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: web}}
+            """;
+
+    private static final String PROMETHEUS =
+            """
+            global: {scrape_interval: 1s, evaluation_interval: 1s}
+            rule_files: [rules.yaml]
+            alerting: {alertmanagers: [{static_configs: [{targets: ["%s"]}]}]}
+            scrape_configs: [{job_name: web, static_configs: %s}]
+            """;
+
+    private final LabFederation federation;
+    private final TestNamespace namespace;
+    private final LabKubectl control;
+    private final List<Process> servers = new ArrayList<>();
+    private Path directory;
+
+    AlertPolicyIT(LabFederation federation) {
+        this.federation = federation;
+        namespace = TestNamespace.create(federation, "alerts");
+        control = namespace.control();
+    }
+
+    @BeforeAll
+    void connectAlertmanager(@TempDir Path files) throws IOException {
+        directory = files;
+        LabKubectl follower =
+                federation.control(federation.leader() % federation.controlNodes() + 1);
+        follower.run("apply", "-f", POLICIES);
+        Files.writeString(
+                files.resolve("portolan-token"),
+                follower.in("portolan-system")
+                        .run("create", "token", "alertmanager", "--duration=720h"));
+        Files.write(
+                files.resolve("portolan-ca.crt"),
+                Base64.getDecoder()
+                        .decode(
+                                follower.run(
+                                        "config",
+                                        "view",
+                                        "--minify",
+                                        "--flatten",
+                                        "-o",
+                                        "jsonpath={..certificate-authority-data}")));
+        start(
+                "prometheus-alertmanager",
+                Files.readString(LabFederation.ROOT.resolve("deploy/prometheus/alertmanager.yaml"))
+                        .replace("https://portolan.example.org:8443", serverOf(follower)),
+                "--storage.path=silences",
+                "--cluster.listen-address=",
+                "--web.listen-address=" + ALERTMANAGER);
+
+        namespace.applyPolicy("all", TestNamespace.EVENLY, "apps/v1 Deployment");
+        control.apply(TestNamespace.withPods(WORKLOADS));
+    }
+
+    @BeforeEach
+    void awaitAllMembers() {
+        eventually(() -> assertThat(alertStates()).isEmpty());
+        eventually(() -> assertThat(podsOf("web")).containsExactly(1L, 1L, 1L));
+        eventually(() -> assertThat(calls()).containsOnly("alpha", "beta", "gamma"));
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        for (Process server : servers) {
+            server.destroyForcibly().waitFor();
+        }
+        federation.control().run("delete", "--ignore-not-found", "-f", POLICIES);
+        namespace.delete();
+    }
+
+    @Test
+    void trafficAndNewReplicasAvoidAMemberWhileItsErrorRateIsHigh() throws IOException {
+        Files.writeString(
+                directory.resolve("rules.yaml"),
+                "groups: [{name: web, rules: [{alert: HighErrorRate, expr:"
+                    + " 'rate(http_errors_total[10s]) > 0.2'}]}]");
+        List<String> targets =
+                LabFederation.MEMBERS.stream()
+                        .map(member ->
+                                "{targets: ['%s:8080'], labels: {member: %s}}"
+                                        .formatted(
+                                                namespace
+                                                        .member(member)
+                                                        .exec("deployment/web", "hostname -i"),
+                                                member))
+                        .toList();
+        start(
+                "prometheus",
+                PROMETHEUS.formatted(ALERTMANAGER, targets),
+                "--storage.tsdb.path=series",
+                "--web.listen-address=127.0.0.1:19090");
+
+        namespace.member("beta").exec("deployment/web", "mv /tmp/index.html /tmp/broken");
+        eventually(() -> assertThat(calls()).containsOnly("alpha", "gamma"));
+        control.run("scale", "deployment/worker", "--replicas=6");
+        eventually(() -> assertThat(podsOf("worker")).containsExactly(3L, 0L, 3L));
+        assertThat(podsOf("web")).containsExactly(1L, 1L, 1L);
+        assertThat(
+                        federation
+                                .portolan("explain", "deployment/worker", "-n", namespace.name())
+                                .success())
+                .contains("HighErrorRate");
+
+        namespace.member("beta").exec("deployment/web", "mv /tmp/broken /tmp/index.html");
+        awaitAllMembers();
+        eventually(() -> assertThat(podsOf("worker")).containsExactly(2L, 2L, 2L));
+        assertThat(control.run("get", "events", "-A")).contains("AlertEnforced", "AlertEnded");
+        control.run("scale", "deployment/worker", "--replicas=0");
+    }
+
+    @Test
+    void aCriticalFindingOfFalcoQuarantinesItsMember() {
+        String rule = "Drop and execute new binary in container";
+        var finding =
+                List.of(
+                        Map.of(
+                                "alertname",
+                                rule,
+                                "rule",
+                                rule,
+                                "source",
+                                "falco",
+                                "priority",
+                                "Critical",
+                                "severity",
+                                "critical",
+                                "member",
+                                "beta"));
+
+        fire(finding, Duration.ofHours(1));
+        eventually(() -> assertThat(alertStates()).containsExactly("Reported"));
+        assertThat(calls()).contains("beta");
+        control.run("patch", "alertpolicy/falco", "--type=merge", "-p", "spec: {mode: Enforce}");
+        eventually(
+                () -> assertThat(podsOf("web")).containsOnly(0L, 1L, 2L).element(1).isEqualTo(0L));
+
+        fire(finding, Duration.ZERO);
+        awaitAllMembers();
+    }
+
+    @Test
+    void tenThousandAlertsTakeOutOneMemberOfThree() {
+        var storm =
+                IntStream.range(0, 10_000)
+                        .mapToObj(i ->
+                                Map.of(
+                                        "alertname",
+                                        "HighErrorRate",
+                                        "pod",
+                                        "web-" + i,
+                                        "member",
+                                        LabFederation.MEMBERS.get(i % 3)))
+                        .toList();
+
+        fire(storm, Duration.ofHours(1));
+        eventually(() ->
+                assertThat(alertStates())
+                        .containsExactlyInAnyOrder("Enforced", "Limited", "Limited"));
+        eventually(
+                () -> assertThat(Set.copyOf(calls())).hasSize(2).isSubsetOf(LabFederation.MEMBERS));
+
+        fire(storm, Duration.ZERO);
+        awaitAllMembers();
+    }
+
+    @Test
+    void aSenderWithoutCredentialsIsRefused() {
+        assertThat(post(serverOf(control) + "/portolan/v1/alerts", "{}").err()).contains("401");
+    }
+
+    private void start(String program, String configuration, String... options) throws IOException {
+        List<String> command =
+                federation.inLabNetwork(
+                        ExternalPrograms.require(program).toString(),
+                        "--config.file="
+                                + Files.writeString(
+                                        directory.resolve(program + ".yaml"), configuration));
+        command.addAll(List.of(options));
+        servers.add(
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(LabLayout.HOME.resolve(program + ".log").toFile())
+                        .start());
+    }
+
+    /** Gives Alertmanager alerts that end after a time. */
+    private void fire(List<Map<String, String>> alerts, Duration duration) {
+        Instant now = Instant.now();
+        post(
+                        ALERTMANAGER + "/api/v2/alerts",
+                        Json.array(
+                                        alerts.stream()
+                                                .map(labels ->
+                                                        Map.of(
+                                                                "labels",
+                                                                labels,
+                                                                "startsAt",
+                                                                now.minusSeconds(1).toString(),
+                                                                "endsAt",
+                                                                now.plus(duration).toString()))
+                                                .toList())
+                                .toString())
+                .success();
+    }
+
+    private CommandResult post(String url, String json) {
+        return CommandResult.run(
+                federation.inLabNetwork(
+                        ExternalPrograms.require("curl").toString(),
+                        "-fsSk",
+                        "--noproxy",
+                        "*",
+                        "--json",
+                        "@-",
+                        url),
+                json);
+    }
+
+    private List<String> alertStates() {
+        return control.get("memberclusters").items("items").stream()
+                .flatMap(member -> member.at("/status/alerts").findValuesAsText("state").stream())
+                .toList();
+    }
+
+    private List<Long> podsOf(String app) {
+        return namespace.inMembers("get", "pods", "-l", "app=" + app, "-o", "name").stream()
+                .map(names -> names.lines().count())
+                .toList();
+    }
+
+    private List<String> calls() {
+        return namespace
+                .member("alpha")
+                .exec(
+                        "deployment/web",
+                        "for i in $(seq 40); do timeout 5 wget -qO- web.%s.svc.clusterset.local.:8080 || echo failed; done"
+                                .formatted(namespace.name()))
+                .lines()
+                .toList();
+    }
+
+    private static String serverOf(LabKubectl node) {
+        return node.run("config", "view", "--minify", "-o", "jsonpath={..server}");
+    }
+}

@@ -1,0 +1,116 @@
+package dev.portolan.integrations.alerts;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+
+import dev.portolan.model.cluster.AlertActions;
+import dev.portolan.model.cluster.AlertPolicy;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberAlert;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Taint;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which alerts act on which members, within the share of members that they may take out.
+ * Pure.
+ */
+final class AlertPlanner {
+    private record Match(AlertPolicy policy, AlertPolicy.Firing alert, MemberCluster member) {
+        AlertActions wanted() {
+            return policy.spec().mode() == AlertPolicy.Mode.Enforce
+                    ? policy.spec().actions()
+                    : AlertActions.NONE;
+        }
+    }
+
+    /**
+     * An eviction, such as a quarantine, comes first. Then a member that is out stays out, so that
+     * a storm moves no work back and forth.
+     */
+    private static final Comparator<Match> PRECEDENCE =
+            Comparator.comparing((Match match) ->
+                            !match.wanted().taint().equals(Optional.of(Taint.Effect.NoExecute)))
+                    .thenComparing(match -> !takesOut(match.member().status().alerts()))
+                    .thenComparing(match -> match.alert().since())
+                    .thenComparing(match -> match.member().name());
+
+    private AlertPlanner() {}
+
+    /**
+     * Returns {@code status.alerts} for each member.
+     *
+     * @param policies the policies in the order of their names, without expired alerts
+     */
+    static ListMultimap<ClusterName, MemberAlert> plan(
+            List<AlertPolicy> policies, List<MemberCluster> members, int maxMembersPercent) {
+        List<Match> matches = matches(policies, Maps.uniqueIndex(members, MemberCluster::name));
+        Set<ClusterName> spared =
+                matches.stream()
+                        .filter(match -> match.wanted().takesOut() && isUsable(match.member()))
+                        .sorted(PRECEDENCE)
+                        .map(match -> match.member().name())
+                        .distinct()
+                        .skip(
+                                members.stream().filter(AlertPlanner::isUsable).count()
+                                        * maxMembersPercent
+                                        / 100)
+                        .collect(Collectors.toSet());
+        ListMultimap<ClusterName, MemberAlert> alerts = ArrayListMultimap.create();
+        for (Match match : matches) {
+            alerts.put(
+                    match.member().name(),
+                    new MemberAlert(
+                            match.policy().name(),
+                            match.alert().name(),
+                            stateOf(match, spared),
+                            match.policy().spec().actions()));
+        }
+        return alerts;
+    }
+
+    /**
+     * Returns false for a member that is out anyway. It neither raises the limit nor counts against
+     * it.
+     */
+    static boolean isUsable(MemberCluster member) {
+        return member.isServing() && !member.isDrained();
+    }
+
+    static boolean takesOut(List<MemberAlert> alerts) {
+        return alerts.stream().anyMatch(alert -> alert.effective().takesOut());
+    }
+
+    private static List<Match> matches(
+            List<AlertPolicy> policies, Map<ClusterName, MemberCluster> members) {
+        List<Match> matches = new ArrayList<>();
+        for (AlertPolicy policy : policies) {
+            Set<ClusterName> seen = new HashSet<>();
+            for (AlertPolicy.Firing alert : policy.status().firing()) {
+                MemberCluster member = members.get(alert.member());
+                if (member != null && seen.add(alert.member())) {
+                    matches.add(new Match(policy, alert, member));
+                }
+            }
+        }
+        return matches;
+    }
+
+    private static MemberAlert.State stateOf(Match match, Set<ClusterName> spared) {
+        if (match.policy().spec().mode() == AlertPolicy.Mode.Report) {
+            return MemberAlert.State.Reported;
+        }
+        return match.wanted().takesOut() && spared.contains(match.member().name())
+                ? MemberAlert.State.Limited
+                : MemberAlert.State.Enforced;
+    }
+}
