@@ -2,6 +2,7 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.MemberAlert;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -169,7 +170,11 @@ record FederationStatus(
                 member.name().value(),
                 state(member, MemberCluster.READY)
                         + (member.isDrained() ? ",Drained" : "")
-                        + (member.status().alerts().isEmpty() ? "" : ",Alert"),
+                        + (member.status().alerts().stream()
+                                        .allMatch(alert ->
+                                                alert.state() == MemberAlert.State.Reported)
+                                ? ""
+                                : ",Alert"),
                 member.spec().mode().name(),
                 state(member, MemberCluster.AGENT_READY),
                 member.spec().region(),

@@ -168,13 +168,17 @@ class OutageAlertsIT {
                             .isEmpty();
                 });
         var expected = new TreeMap<>(MonitoringFiles.documented());
-        // The demo has no admission policy, webhook, audit log, dnstap or rate limit.
+        // The demo has no admission policy, webhook, audit log, bucket, dnstap or rate limit.
         expected.keySet()
                 .removeAll(
                         Set.of(
                                 "portolan_api_admission_policy_evaluations_total",
                                 "portolan_api_admission_webhook_seconds",
                                 "portolan_api_audit_dropped_events_total",
+                                "portolan_backup_last_control_timestamp_seconds",
+                                "portolan_backup_location_healthy",
+                                "portolan_dr_backed_up",
+                                "portolan_dr_last_backup_timestamp_seconds",
                                 "portolan_dns_dnstap_dropped_total",
                                 "portolan_dns_udp_limited_total"));
         assertThat(MonitoringFiles.served(demo.nodes()))

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Decides which alerts act on which members, within the share of members that they may take out.
@@ -31,6 +30,10 @@ final class AlertPlanner {
                     ? policy.spec().actions()
                     : AlertActions.NONE;
         }
+
+        boolean isEvicted() {
+            return evicts(wanted()) && member.alertThat(AlertPlanner::evicts).isPresent();
+        }
     }
 
     /**
@@ -38,8 +41,8 @@ final class AlertPlanner {
      * a storm moves no work back and forth.
      */
     private static final Comparator<Match> PRECEDENCE =
-            Comparator.comparing((Match match) ->
-                            !match.wanted().taint().equals(Optional.of(Taint.Effect.NoExecute)))
+            Comparator.comparing((Match match) -> !evicts(match.wanted()))
+                    .thenComparing(match -> !match.isEvicted())
                     .thenComparing(match -> !takesOut(match.member().status().alerts()))
                     .thenComparing(match -> match.alert().since())
                     .thenComparing(match -> match.member().name());
@@ -54,17 +57,7 @@ final class AlertPlanner {
     static ListMultimap<ClusterName, MemberAlert> plan(
             List<AlertPolicy> policies, List<MemberCluster> members, int maxMembersPercent) {
         List<Match> matches = matches(policies, Maps.uniqueIndex(members, MemberCluster::name));
-        Set<ClusterName> spared =
-                matches.stream()
-                        .filter(match -> match.wanted().takesOut() && isUsable(match.member()))
-                        .sorted(PRECEDENCE)
-                        .map(match -> match.member().name())
-                        .distinct()
-                        .skip(
-                                members.stream().filter(AlertPlanner::isUsable).count()
-                                        * maxMembersPercent
-                                        / 100)
-                        .collect(Collectors.toSet());
+        Set<ClusterName> out = takenOut(matches, members, maxMembersPercent);
         ListMultimap<ClusterName, MemberAlert> alerts = ArrayListMultimap.create();
         for (Match match : matches) {
             alerts.put(
@@ -72,22 +65,51 @@ final class AlertPlanner {
                     new MemberAlert(
                             match.policy().name(),
                             match.alert().name(),
-                            stateOf(match, spared),
+                            stateOf(match, out),
                             match.policy().spec().actions()));
         }
         return alerts;
     }
 
-    /**
-     * Returns false for a member that is out anyway. It neither raises the limit nor counts against
-     * it.
-     */
+    /** Returns false for a member that is out anyway. */
     static boolean isUsable(MemberCluster member) {
         return member.isServing() && !member.isDrained();
     }
 
     static boolean takesOut(List<MemberAlert> alerts) {
         return alerts.stream().anyMatch(alert -> alert.effective().takesOut());
+    }
+
+    /**
+     * The share holds among all members, and among the usable ones. A quarantine is exempt from the
+     * latter, or the loss of another member would send work back into it.
+     */
+    private static Set<ClusterName> takenOut(
+            List<Match> matches, List<MemberCluster> members, int percent) {
+        long usableRoom = members.stream().filter(AlertPlanner::isUsable).count() * percent / 100;
+        Set<ClusterName> out = new HashSet<>();
+        for (Match match :
+                matches.stream()
+                        .filter(found -> found.wanted().takesOut())
+                        .sorted(PRECEDENCE)
+                        .toList()) {
+            MemberCluster member = match.member();
+            boolean fits =
+                    isUsable(member)
+                            ? usableRoom > 0 || match.isEvicted()
+                            : takesOut(member.status().alerts());
+            if (fits
+                    && out.size() < members.size() * percent / 100
+                    && out.add(member.name())
+                    && isUsable(member)) {
+                usableRoom--;
+            }
+        }
+        return out;
+    }
+
+    private static boolean evicts(AlertActions actions) {
+        return actions.taint().equals(Optional.of(Taint.Effect.NoExecute));
     }
 
     private static List<Match> matches(
@@ -105,11 +127,11 @@ final class AlertPlanner {
         return matches;
     }
 
-    private static MemberAlert.State stateOf(Match match, Set<ClusterName> spared) {
+    private static MemberAlert.State stateOf(Match match, Set<ClusterName> out) {
         if (match.policy().spec().mode() == AlertPolicy.Mode.Report) {
             return MemberAlert.State.Reported;
         }
-        return match.wanted().takesOut() && spared.contains(match.member().name())
+        return match.wanted().takesOut() && !out.contains(match.member().name())
                 ? MemberAlert.State.Limited
                 : MemberAlert.State.Enforced;
     }

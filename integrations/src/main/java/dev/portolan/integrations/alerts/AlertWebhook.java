@@ -3,6 +3,7 @@ package dev.portolan.integrations.alerts;
 import com.google.common.collect.Sets;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
@@ -126,8 +127,10 @@ public final class AlertWebhook {
                             + " is missing or names no member; correct the label, or"
                             + " spec.memberLabel");
         }
-        return changed.isEmpty()
-                ? Optional.empty()
-                : Optional.of(FiringAlerts.write(stored, entries));
+        if (changed.isEmpty()) {
+            return Optional.empty();
+        }
+        RequestCost.chargeWrite(stored.content()::weight);
+        return Optional.of(FiringAlerts.write(stored, entries));
     }
 }

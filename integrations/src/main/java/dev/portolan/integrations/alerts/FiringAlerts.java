@@ -27,8 +27,8 @@ final class FiringAlerts {
     /** The group of the entry that stands for all further ones. Only expiry ends it. */
     private static final String OVERFLOW = "*";
 
-    /** A repeated notification is written at most this often in an alert's lifetime. */
-    private static final int REFRESHES_PER_LIFETIME = 10;
+    /** The least time between two writes of a repeated notification. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
     /**
      * The time that Alertmanager gets to reach a new leader, so that an outage of the control
@@ -55,10 +55,7 @@ final class FiringAlerts {
         for (ClusterName member : members) {
             String name = matches.get(member.value());
             if (name != null) {
-                refresh(
-                        entries,
-                        new Firing(member, group, name, now, now),
-                        policy.spec().lifetime());
+                refresh(entries, new Firing(member, group, name, now, now));
             } else if (notification.isComplete()) {
                 entries.removeIf(
                         entry -> entry.member().equals(member) && entry.group().equals(group));
@@ -85,9 +82,7 @@ final class FiringAlerts {
     }
 
     static Instant expiryOf(Firing entry, Duration lifetime, Instant leaderSince) {
-        return Comparators.max(
-                entry.lastSeen().plus(lifetime),
-                leaderSince.plus(Comparators.min(lifetime, LEADER_GRACE)));
+        return Comparators.max(entry.lastSeen().plus(lifetime), leaderSince.plus(LEADER_GRACE));
     }
 
     /** Returns the update of a policy's entries. */
@@ -100,7 +95,7 @@ final class FiringAlerts {
                 policy.revision());
     }
 
-    private static void refresh(List<Firing> entries, Firing seen, Duration lifetime) {
+    private static void refresh(List<Firing> entries, Firing seen) {
         Map<String, Firing> groups = new HashMap<>();
         entries.stream()
                 .filter(entry -> entry.member().equals(seen.member()))
@@ -121,7 +116,7 @@ final class FiringAlerts {
             entries.add(next);
         } else if (Duration.between(before.lastSeen(), seen.lastSeen())
                         .abs()
-                        .compareTo(lifetime.dividedBy(REFRESHES_PER_LIFETIME))
+                        .compareTo(REFRESH_INTERVAL)
                 >= 0) {
             entries.set(entries.indexOf(before), next);
         }

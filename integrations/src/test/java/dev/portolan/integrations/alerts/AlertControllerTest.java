@@ -13,6 +13,7 @@ import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
@@ -145,6 +147,12 @@ class AlertControllerTest {
         assertThat(diverted()).containsExactly("a", "c");
         put(ResourceType.MEMBER_CLUSTERS, aCluster("d").notReadySince(now()).document());
         assertThat(diverted()).containsExactly("c");
+        List.of("a", "b")
+                .forEach(name ->
+                        put(
+                                ResourceType.MEMBER_CLUSTERS,
+                                aCluster(name).notReadySince(now()).document()));
+        assertThat(diverted()).as("after the loss of all others").containsExactly("c");
     }
 
     @Test
@@ -163,7 +171,7 @@ class AlertControllerTest {
                 ResourceType.CLUSTER_ROLE_BINDINGS,
                 json(
                         "{'metadata': {'name': 'a'}, 'roleRef': {'kind': 'ClusterRole', 'name':"
-                            + " 'a'}, 'subjects': [{'kind': 'User', 'name': 'in-a'}]}"));
+                                + " 'a'}, 'subjects': [{'kind': 'User', 'name': 'in-a'}]}"));
 
         assertThatThrownBy(() -> send("g", alert("resolved", "errors", "b")))
                 .hasMessageContaining("cannot alert");
@@ -173,6 +181,21 @@ class AlertControllerTest {
         assertThat(diverted()).containsExactly("b");
         send("g", alert("firing", "errors", "a"));
         assertThat(diverted()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aShorterLifetimeEndsNoAlertThatIsRepeated() {
+        policy("slow", "'actions': {'divertTraffic': true}, 'expireAfter': '24h'");
+        send("g", alert("firing", "slow", "a"));
+        driver.advance(Duration.ofHours(1));
+        send("g", alert("firing", "slow", "a"));
+
+        put(
+                ResourceType.ALERT_POLICIES,
+                read(ResourceKey.of(ResourceType.ALERT_POLICIES, "slow"))
+                        .edit(root -> root.withObject("/spec").remove("expireAfter")));
+
+        assertThat(diverted()).containsExactly("a");
     }
 
     @Test
@@ -210,6 +233,27 @@ class AlertControllerTest {
         aMalformedBodyIsRefused(notification("g", alert("firing", "errors", "a"), malformed));
 
         assertThat(diverted()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'selector': {'matchExpressions': [{'key': 'a', 'operator': 'DoesNotExist'}]} | must require a label
+                    'actions': {}                                                                | actions needs
+                    'actions': {'taint': 'NoExecute', 'holdRollouts': true}                      | use NoSchedule
+                    'expireAfter': '1m'                                                          | between 2m and 30d
+                    """)
+    void aPolicyThatCannotWorkIsRefused(String field, String message) {
+        Document policy =
+                read(ResourceKey.of(ResourceType.ALERT_POLICIES, "errors"))
+                        .edit(root ->
+                                root.withObject("/spec")
+                                        .setAll(json("{" + field + "}").mutableCopy()));
+
+        assertThatThrownBy(() -> AlertPolicy.read(policy)).hasMessageContaining(message);
     }
 
     private Instant now() {

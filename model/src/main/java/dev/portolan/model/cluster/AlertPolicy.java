@@ -7,12 +7,14 @@ import dev.portolan.model.resource.LabelSelector;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * A rule by which Alertmanager's alerts act on members ({@code portolan.dev/v1alpha1 AlertPolicy}).
  */
 public record AlertPolicy(String name, Spec spec, Status status) {
-    private static final Duration MIN_LIFETIME = Duration.ofSeconds(10);
+    private static final Duration MIN_LIFETIME = Duration.ofMinutes(2);
     private static final Duration MAX_LIFETIME = Duration.ofDays(30);
 
     public enum Mode {
@@ -32,14 +34,19 @@ public record AlertPolicy(String name, Spec spec, Status status) {
             Mode mode,
             String expireAfter) {
         public Spec {
-            if (selector == null || selector.equals(LabelSelector.EVERYTHING)) {
+            if (selector == null || selector.matches(Map.of())) {
                 throw new IllegalArgumentException(
-                        "selector would match every alert; name a label, as in matchLabels:"
-                            + " {alertname: NAME}");
+                        "selector must require a label, as in matchLabels: {alertname: NAME}");
             }
             if (actions == null || actions.equals(AlertActions.NONE)) {
                 throw new IllegalArgumentException(
                         "actions needs scorePenalty, taint, divertTraffic or holdRollouts");
+            }
+            if (actions.holdRollouts()
+                    && actions.taint().equals(Optional.of(Taint.Effect.NoExecute))) {
+                throw new IllegalArgumentException(
+                        "holdRollouts holds only the workloads in the member, which the taint"
+                            + " NoExecute evicts; use NoSchedule, or remove holdRollouts");
             }
             memberLabel = memberLabel.isEmpty() ? "member" : memberLabel;
             mode = mode == null ? Mode.Enforce : mode;
@@ -47,7 +54,7 @@ public record AlertPolicy(String name, Spec spec, Status status) {
             Duration lifetime = DurationParser.parse(expireAfter);
             if (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
                 throw new IllegalArgumentException(
-                        "expireAfter must be between 10s and 30d, but is " + expireAfter);
+                        "expireAfter must be between 2m and 30d, but is " + expireAfter);
             }
         }
 

@@ -65,6 +65,7 @@ public final class TaintFilter implements ClusterFilter {
         for (Taint taint : context.member(cluster).taints()) {
             boolean tolerated =
                     taint.key().equals(Taint.UNREACHABLE)
+                            || yieldsToRecovery(taint, context)
                             || policy.tolerations().stream()
                                     .anyMatch(toleration -> toleration.tolerates(taint));
             if (!tolerated
@@ -75,5 +76,15 @@ public final class TaintFilter implements ClusterFilter {
             }
         }
         return strictest;
+    }
+
+    /**
+     * A passing alert must neither cost a protected volume its replica, nor bar a failover to the
+     * only copy.
+     */
+    private static boolean yieldsToRecovery(Taint taint, SchedulingContext context) {
+        return taint.key().equals(Taint.ALERT)
+                && taint.effect() == Taint.Effect.NoSchedule
+                && !context.request().volumes().isEmpty();
     }
 }

@@ -91,6 +91,12 @@ final class FilterTableTest {
                         FilterResult.FORBID,
                         "the protected volumes are writable only on lon"),
                 row(
+                        new TaintFilter(),
+                        aCluster("fra").withTaint(Taint.ALERT, "errors", Taint.Effect.NoSchedule),
+                        web().withPrimaryOn("lon").requestWith(aPolicy("p")),
+                        FilterResult.ALLOW,
+                        ""),
+                row(
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),
                         web().requestWith(aPolicy("p")),

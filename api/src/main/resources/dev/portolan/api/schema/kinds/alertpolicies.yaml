@@ -28,11 +28,11 @@ spec:
               description: The alerts and their effects.
               required: [selector, actions]
               properties:
-                selector: {$ref: dev.portolan.LabelSelector, description: Matches the labels of an alert. It must not be empty.}
+                selector: {$ref: dev.portolan.LabelSelector, description: Matches the labels of an alert. It must require at least one.}
                 memberLabel: {type: string, default: member, description: The label of an alert that names the member.}
                 actions: {$ref: dev.portolan.AlertActions, description: The effects on that member.}
                 mode: {type: string, enum: [Enforce, Report], default: Enforce, description: "With Report, the member's status and events show the alert, and no action applies."}
-                expireAfter: {$ref: dev.portolan.Duration, description: "The time after its last notification at which an alert ends, from 10s to 30d. Defaults to 10m."}
+                expireAfter: {$ref: dev.portolan.Duration, description: "The time after its last notification at which an alert ends, from 2m to 30d. Defaults to 10m."}
             status:
               type: object
               description: The notifications that have arrived.
@@ -48,4 +48,4 @@ spec:
                       group: {type: string, description: "A digest of the group's key, or an asterisk for all groups beyond the limit."}
                       name: {type: string, description: The name of one of the alerts.}
                       since: {type: string, format: date-time, description: The time of the first notification.}
-                      lastSeen: {type: string, format: date-time, description: "The time of the last notification, to within a tenth of expireAfter."}
+                      lastSeen: {type: string, format: date-time, description: "The time of the last notification, to within 30 seconds."}
