@@ -69,14 +69,6 @@ class AlertPolicyIT {
             {apiVersion: multicluster.x-k8s.io/v1beta1, kind: ServiceExport, metadata: {name: web}}
             """;
 
-    private static final String PROMETHEUS =
-            """
-            global: {scrape_interval: 1s, evaluation_interval: 1s}
-            rule_files: [rules.yaml]
-            alerting: {alertmanagers: [{static_configs: [{targets: ["%s"]}]}]}
-            scrape_configs: [{job_name: web, static_configs: %s}]
-            """;
-
     private final LabFederation federation;
     private final TestNamespace namespace;
     private final LabKubectl control;
@@ -143,7 +135,7 @@ class AlertPolicyIT {
         Files.writeString(
                 directory.resolve("rules.yaml"),
                 "groups: [{name: web, rules: [{alert: HighErrorRate, expr:"
-                    + " 'rate(http_errors_total[10s]) > 0.2'}]}]");
+                        + " 'rate(http_errors_total[10s]) > 0.2'}]}]");
         List<String> targets =
                 LabFederation.MEMBERS.stream()
                         .map(member ->
@@ -156,7 +148,13 @@ class AlertPolicyIT {
                         .toList();
         start(
                 "prometheus",
-                PROMETHEUS.formatted(ALERTMANAGER, targets),
+                """
+                global: {scrape_interval: 1s, evaluation_interval: 1s}
+                rule_files: [rules.yaml]
+                alerting: {alertmanagers: [{static_configs: [{targets: ["%s"]}]}]}
+                scrape_configs: [{job_name: web, static_configs: %s}]
+                """
+                        .formatted(ALERTMANAGER, targets),
                 "--storage.tsdb.path=series",
                 "--web.listen-address=127.0.0.1:19090");
 
