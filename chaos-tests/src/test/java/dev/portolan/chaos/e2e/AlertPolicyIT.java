@@ -292,8 +292,13 @@ class AlertPolicyIT {
     }
 
     private List<Long> podsOf(String app) {
-        return namespace.inMembers("get", "pods", "-l", "app=" + app, "-o", "name").stream()
-                .map(names -> names.lines().count())
+        return LabFederation.MEMBERS.stream()
+                .map(member ->
+                        namespace
+                                .member(member)
+                                .run("get", "pods", "-l", "app=" + app, "-o", "name")
+                                .lines()
+                                .count())
                 .toList();
     }
 

@@ -145,7 +145,7 @@ class ServiceRoutingIT {
     @Test
     void doctorWarnsWhileTheStandbyHidesABlockedControlNode() {
         String rules =
-                "for p in udp tcp; do iptables -t raw %s PREROUTING -d 172.31.240.1 -p $p --dport"
+                "for p in udp tcp; do iptables -t raw %s PREROUTING -s 172.31.240.1 -p $p --sport"
                         + " 1053 -j DROP; done";
         federation.lab("exec", "alpha", "sh", "-ec", rules.formatted("-I"));
         try {
