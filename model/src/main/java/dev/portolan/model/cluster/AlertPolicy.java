@@ -46,7 +46,7 @@ public record AlertPolicy(String name, Spec spec, Status status) {
                     && actions.taint().equals(Optional.of(Taint.Effect.NoExecute))) {
                 throw new IllegalArgumentException(
                         "holdRollouts holds only the workloads in the member, which the taint"
-                            + " NoExecute evicts; use NoSchedule, or remove holdRollouts");
+                                + " NoExecute evicts; use NoSchedule, or remove holdRollouts");
             }
             memberLabel = memberLabel.isEmpty() ? "member" : memberLabel;
             mode = mode == null ? Mode.Enforce : mode;

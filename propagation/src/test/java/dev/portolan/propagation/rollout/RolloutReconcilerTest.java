@@ -182,10 +182,10 @@ class RolloutReconcilerTest {
     void anAlertKeepsAWaveFromStartingAndRestartsItsSoak() {
         String member =
                 "{'metadata': {'name': 'b'}, 'spec': {'endpoint': 'https://a'}, 'status':"
-                    + " {'alerts': [%s]}}";
+                        + " {'alerts': [%s]}}";
         String alert =
                 "{'policy': 'errors', 'name': 'HighErrorRate', 'state': 'Enforced', 'actions':"
-                    + " {'holdRollouts': true}}";
+                        + " {'holdRollouts': true}}";
         federation.policy("1m", "");
         federation.deployment("web", "app:2");
 
@@ -196,7 +196,7 @@ class RolloutReconcilerTest {
             assertThat(federation.status("web").message())
                     .isEqualTo(
                             "wave canary of version 2 waits, because alert HighErrorRate"
-                                + " (AlertPolicy errors) fires for b");
+                                    + " (AlertPolicy errors) fires for b");
             assertThat(federation.images("web")).containsExactly(canaryImage, "app:1");
 
             federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted(""));
