@@ -1,4 +1,4 @@
-# Alertmanager's account, and two policies. See docs/guides/alert-policies.md.
+# Alertmanager's account, and four policies. See docs/guides/alert-policies.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: alertmanager, namespace: portolan-system}
@@ -30,3 +30,19 @@ spec:
   selector: {matchLabels: {source: falco, severity: critical}}
   actions: {taint: NoExecute, divertTraffic: true}
   mode: Report # change this to Enforce once Falco reports nothing harmless as critical
+---
+apiVersion: portolan.dev/v1alpha1
+kind: AlertPolicy
+metadata: {name: degraded} # for deploy/prometheus/member-rules.yaml, as is the next one
+spec:
+  selector:
+    matchExpressions:
+      - {key: alertname, operator: In, values: [PortolanMemberLatencyAnomaly, PortolanMemberRestartAnomaly, PortolanMemberPacketDrops]}
+  actions: {scorePenalty: 50}
+---
+apiVersion: portolan.dev/v1alpha1
+kind: AlertPolicy
+metadata: {name: filling-up}
+spec:
+  selector: {matchLabels: {alertname: PortolanMemberFillingUp}}
+  actions: {scorePenalty: 20}

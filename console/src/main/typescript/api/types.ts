@@ -179,3 +179,10 @@ export interface MemberRoute {
   latencyMillis?: number;
   namespaces?: string[];
 }
+
+export interface Trend {
+  name: string;
+  history?: { epochSeconds: number; share?: number }[];
+  growthPerDay?: number;
+  daysLeft?: number;
+}

@@ -7,6 +7,7 @@ import { type Member, readyOn, workloadName } from "../model";
 import { href } from "../route";
 import { Bar, Conditions, LoadState, MemberLink, Note, Section, Shares, Status } from "../ui/parts";
 import { Table } from "../ui/Table";
+import { Trends } from "./Trends";
 
 interface Props {
   name: string;
@@ -64,6 +65,7 @@ export function MemberPanel({ name, member, placements, namespace }: Props) {
       )}
       {member && (
         <>
+          <Trends of={{ member: name }} />
           <Section title="Round trips">
             <RoundTrips member={member} />
             {!!status?.unreachable?.length && (

@@ -10,6 +10,7 @@ import { Bar, Conditions, Filter, LoadState, MemberLink, Note, Section, Status }
 import { Table } from "../ui/Table";
 import { EventTable } from "./EventsView";
 import { RecoveryTimeline } from "./RecoveryTimeline";
+import { Trends } from "./Trends";
 
 export function VolumesView({ namespace, parameters: { selected } }: Route) {
   const { items, error } = useCollection<ProtectedApplication>(paths.applications(namespace));
@@ -138,6 +139,7 @@ function Protection({ application }: { application: ProtectedApplication }) {
       <Section title={status?.recovery ? "Recovery in progress" : "Last recovery"}>
         {recovery ? <RecoveryTimeline recovery={recovery} /> : <Note>The primary has never moved.</Note>}
       </Section>
+      <Trends of={{ namespace: metadata.namespace ?? "", application: metadata.name }} />
       <Section title="Conditions">
         <Conditions conditions={status?.conditions} />
       </Section>

@@ -1,7 +1,6 @@
 package dev.portolan.api;
 
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
-import dev.portolan.api.admission.match.AdmissionObserver;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.crd.CrdReconciler;
 import dev.portolan.api.flow.ClientConnection;
@@ -86,7 +85,7 @@ public final class ApiServer implements AutoCloseable {
                 options,
                 store,
                 kinds,
-                new DynamicAdmission(store, kinds, AdmissionObserver.NONE),
+                new DynamicAdmission(store, kinds),
                 clock,
                 random,
                 mounts);

@@ -2,7 +2,6 @@ package dev.portolan.api;
 
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
-import dev.portolan.api.admission.match.AdmissionObserver;
 import dev.portolan.api.crd.CrdReconciler;
 import dev.portolan.api.kube.KubernetesApi;
 import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
@@ -44,7 +43,7 @@ public final class InProcessApi {
                 new VerbDispatcher(
                         store,
                         BuiltInAdmissionChecks.inOrder(kinds),
-                        new DynamicAdmission(store, kinds, AdmissionObserver.NONE),
+                        new DynamicAdmission(store, kinds),
                         translations,
                         collectsGarbage,
                         clock,

@@ -80,13 +80,14 @@ record AutoscalerStatus(JsonNode stored, ObjectNode next) {
         ObjectNode source =
                 status.put("type", metric.source().name())
                         .putObject(metric.source().field())
-                        .put("name", metric.name());
-        if (!metric.container().isEmpty()) {
-            source.put("container", metric.container());
-        }
+                        .setAll(metric.identity().mutableCopy());
         ObjectNode current =
                 source.putObject("current")
-                        .put("averageValue", quantity(metric, proposal.averageMilli()));
+                        .put(
+                                metric.isUtilization()
+                                        ? "averageValue"
+                                        : metric.targetType().field(),
+                                quantity(metric, proposal.milli()));
         if (metric.isUtilization()) {
             current.put("averageUtilization", proposal.utilization());
         }
@@ -142,7 +143,7 @@ record AutoscalerStatus(JsonNode stored, ObjectNode next) {
                         .path(index)
                         .path(metric.source().field())
                         .path("current")
-                        .path(metric.isUtilization() ? "averageUtilization" : "averageValue");
+                        .path(metric.targetType().field());
         return value.isMissingNode() || value.isNull()
                 ? OptionalDouble.empty()
                 : OptionalDouble.of(

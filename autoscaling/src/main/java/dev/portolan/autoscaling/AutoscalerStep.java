@@ -190,8 +190,13 @@ record AutoscalerStep(
     }
 
     private static String describe(AutoscalerMetric metric) {
-        return metric.name()
-                + (metric.container().isEmpty() ? " resource" : " container resource")
-                + (metric.isUtilization() ? " utilization (percentage of request)" : "");
+        String unit = metric.isUtilization() ? " utilization (percentage of request)" : "";
+        return switch (metric.source()) {
+            case Resource -> metric.name() + " resource" + unit;
+            case ContainerResource -> metric.name() + " container resource" + unit;
+            case Pods, External -> metric.source().field() + " metric " + metric.name();
+            case Object ->
+                    metric.identity().text("describedObject", "kind") + " metric " + metric.name();
+        };
     }
 }

@@ -15,6 +15,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -43,8 +44,8 @@ import java.util.stream.Stream;
 
 /**
  * The reconciler of HorizontalPodAutoscalers and ScalingSchedules. It runs each object once in a
- * period. An autoscaler waits only for the members that run its target, and holds no worker
- * meanwhile. Each term starts without history.
+ * period. An autoscaler waits only for its queries and the members that run its target, and holds
+ * no worker meanwhile. Each term starts without history.
  */
 public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     private static final Controller.Concurrency WORKERS = new Controller.Concurrency(32, 4);
@@ -66,6 +67,7 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
             ScaleClient scales,
             Supplier<Map<ClusterName, MemberWorkloads>> members,
             Function<ClusterName, CompletableFuture<MemberUsage>> metrics,
+            MetricSource queries,
             InstantSource clock) {}
 
     private final Ports ports;

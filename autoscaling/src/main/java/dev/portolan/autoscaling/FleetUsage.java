@@ -1,11 +1,16 @@
 package dev.portolan.autoscaling;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.autoscale.Autoscaler;
+import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.metrics.MetricQuery;
+import dev.portolan.model.metrics.MetricResult;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -21,25 +26,46 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** The members' pods, and the reads of their usage, for one decision of an autoscaler. */
 final class FleetUsage {
     private final Map<ClusterName, MemberWorkloads> members;
     private final Map<ClusterName, CompletableFuture<MemberUsage>> reads = new HashMap<>();
+    private final Map<MetricQuery, CompletableFuture<MetricResult>> queries = new HashMap<>();
 
     private FleetUsage(Map<ClusterName, MemberWorkloads> members) {
         this.members = members;
     }
 
-    /** Starts to read the usage of each Ready member that has a copy of an autoscaler's target. */
+    /**
+     * Starts an autoscaler's queries, and for a resource metric the reads of the Ready members that
+     * run its target.
+     */
     static FleetUsage read(AutoscalingLoop.Ports ports, StoredObject autoscaler) {
         var fleet = new FleetUsage(ports.members().get());
         try {
             var target = ScaleTarget.of(autoscaler.content());
             ResourceKey template =
                     ports.scales().get(autoscaler.key().namespace(), target).object().key();
+            List<AutoscalerMetric> metrics =
+                    Autoscaler.isFederated(autoscaler)
+                            ? Autoscaler.read(autoscaler.content()).metrics()
+                            : List.of();
+            metrics.stream()
+                    .flatMap(metric -> metric.query().stream())
+                    .distinct()
+                    .forEach(query ->
+                            fleet.queries.put(
+                                    query,
+                                    ports.queries()
+                                            .query(
+                                                    query,
+                                                    autoscaler.key().namespace(),
+                                                    Optional.empty())));
+            boolean needsUsage = metrics.stream().anyMatch(metric -> metric.source().isResource());
             fleet.members.forEach((name, member) -> {
-                if (member.hasCopy(template) && Autoscaler.isFederated(autoscaler)) {
+                if (needsUsage && member.hasCopy(template)) {
                     fleet.reads.put(name, ports.metrics().apply(name));
                 }
             });
@@ -51,7 +77,9 @@ final class FleetUsage {
 
     /** Returns a future that completes when all reads have succeeded or failed. */
     CompletableFuture<Void> completion() {
-        return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(
+                Stream.concat(reads.values().stream(), queries.values().stream())
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     /**
@@ -78,7 +106,9 @@ final class FleetUsage {
                 hasShares ? placement.orElseThrow().spec().replicas() : scale.replicas(),
                 shares.entrySet().stream()
                         .map(share -> partOf(share.getKey(), share.getValue(), template))
-                        .toList());
+                        .toList(),
+                Maps.transformValues(
+                        Maps.filterValues(queries, Future::isDone), Future::resultNow));
     }
 
     private WorkloadUsage.Member partOf(ClusterName name, int share, ResourceKey template) {

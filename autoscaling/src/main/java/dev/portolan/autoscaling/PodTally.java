@@ -1,5 +1,7 @@
 package dev.portolan.autoscaling;
 
+import com.google.common.collect.Table;
+
 import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.cluster.ClusterName;
@@ -32,6 +34,9 @@ final class PodTally {
     private final AutoscalerMetric metric;
     private final Instant now;
 
+    /** The values of a Pods metric, by member and pod. */
+    private final Table<String, String, Double> queried;
+
     /** The usage of the measured pods. */
     double usage;
 
@@ -51,7 +56,8 @@ final class PodTally {
 
     boolean hasSample;
 
-    PodTally(AutoscalerMetric metric, Instant now) {
+    PodTally(AutoscalerMetric metric, Table<String, String, Double> queried, Instant now) {
+        this.queried = queried;
         this.metric = metric;
         this.now = now;
     }
@@ -69,16 +75,22 @@ final class PodTally {
     private void add(ClusterName member, WorkloadUsage.Pod pod) {
         double request = metric.isUtilization() ? request(member, pod.state()) : 0;
         Optional<PodUsage> sample = pod.sample().filter(found -> isUsable(found, pod.state()));
-        hasSample |= sample.isPresent();
-        if (sample.isPresent() && !isUnready(pod.state(), sample.get())) {
+        Optional<Double> amount =
+                metric.source().isResource()
+                        ? sample.map(this::amount)
+                        : Optional.ofNullable(queried.get(member.value(), pod.state().name()));
+        hasSample |= amount.isPresent();
+        if (amount.isPresent()
+                && !pod.state().isPending()
+                && !(isCpu() && isUnready(pod.state(), sample.orElseThrow()))) {
             measured++;
             measuredRequests += request;
-            usage += amount(sample.get());
+            usage += amount.get();
             return;
         }
         unmeasured++;
         unmeasuredRequests += request;
-        if (sample.isEmpty() && !pod.state().isPending()) {
+        if (amount.isEmpty() && !pod.state().isPending()) {
             gap =
                     gap.or(() ->
                             Optional.of(
@@ -102,9 +114,7 @@ final class PodTally {
      * first.
      */
     private boolean isUnready(ObservedPod pod, PodUsage sample) {
-        if (pod.isPending() || !isCpu()) {
-            return pod.isPending();
-        }
+
         if (pod.startedAt().isEmpty() || pod.readyChangedAt().isEmpty()) {
             return true;
         }
@@ -157,6 +167,6 @@ final class PodTally {
     }
 
     private boolean isCpu() {
-        return metric.name().equals("cpu");
+        return metric.source().isResource() && metric.name().equals("cpu");
     }
 }

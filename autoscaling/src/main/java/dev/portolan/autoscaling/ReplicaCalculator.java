@@ -1,10 +1,16 @@
 package dev.portolan.autoscaling;
 
-import dev.portolan.model.autoscale.Autoscaler;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.ImmutableTable;
+import com.google.common.collect.Table;
+
 import dev.portolan.model.autoscale.AutoscalerMetric;
+import dev.portolan.model.metrics.MetricResult;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Computes the replica count that one metric asks for, from the pods of all members as if they ran
@@ -22,12 +28,13 @@ final class ReplicaCalculator {
     sealed interface Result {}
 
     /**
-     * @param averageMilli the average usage of the measured pods, in thousandths of the unit
+     * @param milli the average usage of the measured pods, or the total for a target of the type
+     *     Value, in thousandths of the unit
      * @param utilization their usage in percent of their requests; 0 for a target that is an
      *     average value
      * @param gap the reason why some pods are not measured; the count must then not be lowered
      */
-    record Proposal(int replicas, long averageMilli, int utilization, Optional<String> gap)
+    record Proposal(int replicas, long milli, int utilization, Optional<String> gap)
             implements Result {}
 
     /** A metric that cannot be computed, with Kubernetes' message. */
@@ -37,13 +44,100 @@ final class ReplicaCalculator {
 
     static Result calculate(
             AutoscalerMetric metric, WorkloadUsage workload, int current, Instant now) {
-        if (!metric.source().isResource()) {
-            return new Failure(
-                    "unable to get metric %s: the control cluster serves no custom or external metrics API; to use the members' APIs, annotate the autoscaler with %s=true"
-                            .formatted(metric.name(), Autoscaler.PER_MEMBER_ANNOTATION));
+        if (metric.query().isEmpty()) {
+            return fromPods(
+                    metric,
+                    workload,
+                    current,
+                    () -> new PodTally(metric, ImmutableTable.of(), now));
         }
-        var all = new PodTally(metric, now);
+        return switch (workload.results().get(metric.query().get())) {
+            case null -> unavailable(metric, "its query has not completed");
+            case MetricResult.Unavailable(String reason) -> unavailable(metric, reason);
+            case MetricResult.Samples(var samples) ->
+                    fromSamples(metric, samples, workload, current, now);
+        };
+    }
+
+    /** The series of one pod add up, and so do all series of an Object or External metric. */
+    private static Result fromSamples(
+            AutoscalerMetric metric,
+            List<MetricResult.Sample> samples,
+            WorkloadUsage workload,
+            int current,
+            Instant now) {
+        Table<String, String, Double> byPod = HashBasedTable.create();
+        double total = 0;
+        for (MetricResult.Sample sample : samples) {
+            if (sample.value() < 0 || Double.isInfinite(sample.value())) {
+                return unavailable(metric, "a value is negative or infinite");
+            }
+            double milli = Math.rint(sample.value() * 1e3);
+            byPod.row(sample.member()).merge(sample.pod(), milli, Double::sum);
+            total += milli;
+        }
+        return metric.source() == AutoscalerMetric.Source.Pods
+                ? fromPods(metric, workload, current, () -> new PodTally(metric, byPod, now))
+                : fromTotal(metric, total, workload, current);
+    }
+
+    /** A lost member may hide a part of the total, so it prevents a scale-down. */
+    private static Result fromTotal(
+            AutoscalerMetric metric, double total, WorkloadUsage workload, int current) {
+        boolean isAverage = metric.targetType() == AutoscalerMetric.TargetType.AverageValue;
+        int pods = 0;
+        long shares = 0;
+        for (WorkloadUsage.Member member : workload.members()) {
+            int own =
+                    (int)
+                            member.pods().stream()
+                                    .map(WorkloadUsage.Pod::state)
+                                    .filter(pod ->
+                                            !pod.isTerminating()
+                                                    && (isAverage
+                                                            || !(pod.isPending()
+                                                                    || pod.isUnready())))
+                                    .count();
+            pods += own;
+            shares += own > 0 ? member.share() : 0;
+        }
+        if (pods == 0) {
+            return unavailable(metric, "the target has no ready pod");
+        }
+        double value = isAverage ? total / pods : total;
+        double ratio = value / metric.target();
+        double neededPods = isAverage ? total / metric.target() : ratio * pods;
+        int needed = (int) Math.ceil(neededPods / podsPerReplica(workload, shares));
+        int replicas =
+                ratio > 1 + TOLERANCE
+                        ? Math.max(current, needed)
+                        : ratio < 1 - TOLERANCE ? Math.min(current, needed) : current;
+        return new Proposal(
+                replicas,
+                (long) Math.ceil(value),
+                0,
+                workload.members().stream()
+                        .flatMap(member -> member.problem().stream())
+                        .findFirst());
+    }
+
+    private static Failure unavailable(AutoscalerMetric metric, String reason) {
+        return new Failure("unable to get metric " + metric.name() + ": " + reason);
+    }
+
+    private static Result fromPods(
+            AutoscalerMetric metric,
+            WorkloadUsage workload,
+            int current,
+            Supplier<PodTally> newTally) {
+        PodTally all = newTally.get();
         workload.members().forEach(all::add);
+        if (metric.query().isPresent() && !all.hasSample) {
+            return unavailable(
+                    metric,
+                    "no series has the labels of a pod and its member; keep both, as in sum by"
+                            + " (member, pod)");
+        }
         Optional<String> problem = problem(metric, all);
         if (problem.isPresent()) {
             return new Failure(
@@ -55,7 +149,7 @@ final class ReplicaCalculator {
         }
         return new Proposal(
                 workload.isDuplicated()
-                        ? replicasPerMember(metric, workload, current, now)
+                        ? replicasPerMember(metric, workload, current, newTally)
                         : replicas(metric, all, 1, current),
                 (long) (all.usage / all.measured),
                 metric.isUtilization() ? (int) (all.usage * 100 / all.measuredRequests) : 0,
@@ -63,7 +157,10 @@ final class ReplicaCalculator {
     }
 
     private static Optional<String> problem(AutoscalerMetric metric, PodTally tally) {
-        boolean isMeasurable = metric.name().equals("cpu") || metric.name().equals("memory");
+        boolean isMeasurable =
+                metric.query().isPresent()
+                        || metric.name().equals("cpu")
+                        || metric.name().equals("memory");
         if (!isMeasurable || !tally.hasSample) {
             return Optional.of(
                     "unable to get metrics for resource %s: no metrics returned from resource metrics API%s"
@@ -86,22 +183,25 @@ final class ReplicaCalculator {
      * serve.
      */
     private static int replicasPerMember(
-            AutoscalerMetric metric, WorkloadUsage workload, int current, Instant now) {
-        var serving = new PodTally(metric, now);
+            AutoscalerMetric metric,
+            WorkloadUsage workload,
+            int current,
+            Supplier<PodTally> newTally) {
+        PodTally serving = newTally.get();
         long shares = 0;
         for (WorkloadUsage.Member member : workload.members()) {
-            var own = new PodTally(metric, now);
+            PodTally own = newTally.get();
             own.add(member);
             if (own.measured > 0) {
                 serving.add(member);
                 shares += member.share();
             }
         }
-        return replicas(
-                metric,
-                serving,
-                Math.max(1, shares / (double) Math.max(1, workload.placedReplicas())),
-                current);
+        return replicas(metric, serving, podsPerReplica(workload, shares), current);
+    }
+
+    private static double podsPerReplica(WorkloadUsage workload, long servingShares) {
+        return Math.max(1, servingShares / (double) Math.max(1, workload.placedReplicas()));
     }
 
     /**

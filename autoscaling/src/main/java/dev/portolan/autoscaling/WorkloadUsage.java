@@ -2,9 +2,12 @@ package dev.portolan.autoscaling;
 
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.metrics.MetricQuery;
+import dev.portolan.model.metrics.MetricResult;
 import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,10 +15,13 @@ import java.util.Optional;
  *
  * @param placedReplicas the template's count from which the members' shares were computed
  * @param members the members that have a share or a copy
+ * @param results the results of the autoscaler's queries
  */
-record WorkloadUsage(int placedReplicas, List<Member> members) {
+record WorkloadUsage(
+        int placedReplicas, List<Member> members, Map<MetricQuery, MetricResult> results) {
     WorkloadUsage {
         members = List.copyOf(members);
+        results = Map.copyOf(results);
     }
 
     /**

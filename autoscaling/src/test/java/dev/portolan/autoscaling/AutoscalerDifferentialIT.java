@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpsServer;
 
+import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.fixture.LocalKubeApiserver;
 import dev.portolan.model.resource.Document;
@@ -48,7 +49,7 @@ import java.util.stream.Stream;
 @Timeout(300)
 @Tag("long")
 class AutoscalerDifferentialIT {
-    private static final int CASES = 60;
+    private static final int CASES = 100;
     private static final String AUTOSCALERS =
             "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
     private static final List<String> RARE_STATES =
@@ -63,6 +64,15 @@ class AutoscalerDifferentialIT {
     private static final List<String> METRICS =
             List.of(
                     CPU_50,
+                    AutoscalerFixture.jobsMetric(
+                            "Pods", AutoscalerMetric.TargetType.AverageValue, 50),
+                    AutoscalerFixture.jobsMetric("Object", AutoscalerMetric.TargetType.Value, 200),
+                    AutoscalerFixture.jobsMetric(
+                            "Object", AutoscalerMetric.TargetType.AverageValue, 50),
+                    AutoscalerFixture.jobsMetric(
+                            "External", AutoscalerMetric.TargetType.Value, 200),
+                    AutoscalerFixture.jobsMetric(
+                            "External", AutoscalerMetric.TargetType.AverageValue, 50),
                     "{'type': 'Resource', 'resource': {'name': 'cpu', 'target': {'type':"
                             + " 'AverageValue', 'averageValue': '45m'}}}",
                     "{'type': 'Resource', 'resource': {'name': 'memory', 'target': {'type':"
@@ -83,7 +93,9 @@ class AutoscalerDifferentialIT {
 
     private record Case(String name, int replicas, String spec, String members) {
         WorkloadUsage workload() {
-            return AutoscalerFixture.workload(replicas, members);
+            return AutoscalerFixture.withResults(
+                    AutoscalerFixture.workload(replicas, members),
+                    AutoscalerFixture.autoscaler(spec));
         }
 
         List<WorkloadUsage.Pod> pods() {
@@ -193,7 +205,7 @@ class AutoscalerDifferentialIT {
                         .formatted(
                                 random.nextInt(1, 4),
                                 random.nextInt(6, 20),
-                                metrics,
+                                metrics.replace("APP", name).replace("jobs", name),
                                 BEHAVIORS.get(random.nextInt(BEHAVIORS.size()))),
                 "1: %s; %d: %s"
                         .formatted(
@@ -234,12 +246,18 @@ class AutoscalerDifferentialIT {
                 .isEqualTo(conditions(real, first));
     }
 
-    private static List<JsonNode> conditions(JsonNode status, int first) {
+    private static List<String> conditions(JsonNode status, int first) {
         return status.path("conditions")
                 .valueStream()
                 .skip(first)
-                .<JsonNode>map(
-                        condition -> condition.<ObjectNode>deepCopy().without("lastTransitionTime"))
+                // Kubernetes prints an absent selector, and calls an Object's average an external
+                // metric.
+                .map(condition ->
+                        condition
+                                .<ObjectNode>deepCopy()
+                                .without("lastTransitionTime")
+                                .toString()
+                                .replaceAll("(external|Service) metric (\\w+)(\\(nil\\))?", "$2"))
                 .toList();
     }
 
@@ -250,18 +268,22 @@ class AutoscalerDifferentialIT {
                 json(
                         "{'metadata': {'name': 'metrics'}, 'spec': {'type': 'ExternalName',"
                                 + " 'externalName': 'localhost'}}"));
+        FakeMetricsApi.GROUPS.forEach(group -> register(client, port, group));
+    }
+
+    private static void register(KubernetesClient client, int port, String group) {
         client.raw(
                 "/apis/apiregistration.k8s.io/v1/apiservices",
                 "POST",
                 json(
                         """
-                        {'metadata': {'name': 'v1beta1.metrics.k8s.io'}, 'spec': {'group': 'metrics.k8s.io', 'version': 'v1beta1', 'groupPriorityMinimum': 100,
+                        {'metadata': {'name': 'v1beta1.%s'}, 'spec': {'group': '%1$s', 'version': 'v1beta1', 'groupPriorityMinimum': 100,
                          'versionPriority': 100, 'insecureSkipTLSVerify': true, 'service': {'namespace': 'default', 'name': 'metrics', 'port': %d}}}
                         """
-                                .formatted(port)));
+                                .formatted(group, port)));
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> client.raw("/apis/metrics.k8s.io/v1beta1") != null);
+                .until(() -> client.raw("/apis/" + group + "/v1beta1") != null);
     }
 
     private void create(KubernetesClient client, Case example) {
@@ -273,6 +295,12 @@ class AutoscalerDifferentialIT {
                         {'metadata': {'name': '%1$s'}, 'spec': {'replicas': %2$d, 'selector': {'matchLabels': {'app': '%1$s'}},
                          'template': {'metadata': {'labels': {'app': '%1$s'}}, 'spec': {'containers': [{'name': 'main', 'image': 'web'}]}}}}
                         """
+                                .formatted(example.name(), example.replicas())));
+        client.raw(
+                "/apis/apps/v1/namespaces/default/deployments/" + example.name() + "/status",
+                "PUT",
+                json(
+                        "{'metadata': {'name': '%s'}, 'status': {'replicas': %d}}"
                                 .formatted(example.name(), example.replicas())));
         List<WorkloadUsage.Pod> pods = example.pods();
         for (int i = 0; i < pods.size(); i++) {

@@ -3,10 +3,14 @@ package dev.portolan.autoscaling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 
 import dev.portolan.model.autoscale.Autoscaler;
+import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.metrics.MetricResult;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
@@ -16,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -65,14 +70,68 @@ final class AutoscalerFixture {
                             share,
                             isLost
                                     ? List.of()
-                                    : words.stream().skip(1).map(AutoscalerFixture::pod).toList(),
+                                    : Streams.mapWithIndex(
+                                                    words.stream().skip(1), AutoscalerFixture::pod)
+                                            .toList(),
                             Optional.empty(),
                             Optional.of("a member is not Ready").filter(_ -> isLost)));
         }
-        return new WorkloadUsage(replicas, members);
+        return new WorkloadUsage(replicas, members, Map.of());
     }
 
-    private static WorkloadUsage.Pod pod(String text) {
+    /**
+     * Adds a result for each of an autoscaler's queries: a series for each pod, with its {@link
+     * #jobs}.
+     */
+    static WorkloadUsage withResults(WorkloadUsage workload, Autoscaler autoscaler) {
+        List<MetricResult.Sample> samples = new ArrayList<>();
+        for (WorkloadUsage.Member member : workload.members()) {
+            member.pods()
+                    .forEach(pod ->
+                            jobs(pod)
+                                    .ifPresent(jobs ->
+                                            samples.add(
+                                                    new MetricResult.Sample(
+                                                            member.name().value(),
+                                                            pod.state().name(),
+                                                            jobs.doubleValue()))));
+        }
+        MetricResult result =
+                samples.isEmpty()
+                        ? new MetricResult.Unavailable("no value")
+                        : new MetricResult.Samples(samples);
+        return new WorkloadUsage(
+                workload.placedReplicas(),
+                workload.members(),
+                Maps.toMap(
+                        autoscaler.metrics().stream()
+                                .flatMap(metric -> metric.query().stream())
+                                .toList(),
+                        _ -> result));
+    }
+
+    /** Returns a pod's value of any custom metric, which equals its usage in millicores. */
+    static Optional<Long> jobs(WorkloadUsage.Pod pod) {
+        return pod.sample()
+                .map(sample -> sample.containers().get("main").cpuNanocores() / 1_000_000);
+    }
+
+    /** Returns the metric {@code jobs}, of the type Pods, Object or External. */
+    static String jobsMetric(String type, AutoscalerMetric.TargetType targetType, int target) {
+        return "{'type': '%s', '%s': {%s'metric': {'name': 'jobs'}, 'target': {'type': '%s', '%s': '%d'}}}"
+                .formatted(
+                        type,
+                        type.toLowerCase(Locale.ROOT),
+                        type.equals("Object")
+                                ? "'describedObject': {'apiVersion': 'v1', 'kind': 'Service',"
+                                      + " 'name': 'APP'}, "
+                                : "",
+                        targetType,
+                        targetType.field(),
+                        target);
+    }
+
+    private static WorkloadUsage.Pod pod(String text, long index) {
         Matcher parts = POD.matcher(text);
         assertThat(parts.matches()).as(text).isTrue();
         String state = parts.group(1);
@@ -86,7 +145,7 @@ final class AutoscalerFixture {
         long request = parts.group(3) == null ? 100 : Long.parseLong(parts.group(3));
         var observed =
                 new ObservedPod(
-                        "web",
+                        index == 0 ? "web" : "web-" + index,
                         state.equals("terminating"),
                         state.equals("pending"),
                         Optional.of(started),

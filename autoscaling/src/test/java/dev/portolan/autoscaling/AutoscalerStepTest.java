@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.autoscale.Autoscaler;
+import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 class AutoscalerStepTest {
@@ -200,7 +202,11 @@ class AutoscalerStepTest {
 
     private static ScalingDecision takeOver(WorkloadUsage.Member... members) {
         return new AutoscalerStep(
-                        autoscaler(""), 2, new WorkloadUsage(2, List.of(members)), NO_HISTORY, NOW)
+                        autoscaler(""),
+                        2,
+                        new WorkloadUsage(2, List.of(members), Map.of()),
+                        NO_HISTORY,
+                        NOW)
                 .takeOverFromMembers();
     }
 
@@ -216,5 +222,36 @@ class AutoscalerStepTest {
         return new AutoscalerStep(
                         autoscaler(spec), current, workload(current, members), NO_HISTORY, NOW)
                 .decide();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Pods     | AverageValue | 10 | 3 | 2: 20 10; 1: 20     | 5
+                    Pods     | AverageValue | 10 | 3 | 2: 1 missing; 1: 1  | 3
+                    Object   | Value        | 20 | 3 | 2: 20 10; 1: 10     | 6
+                    External | AverageValue | 10 | 3 | 2: 5 5; 1: 5        | 2
+                    External | AverageValue | 10 | 2 | 2: 15 15; 2: 15 15  | 3
+                    External | AverageValue | 10 | 3 | 2: 1 1; 1: lost     | 3
+                    External | Value        | 10 | 2 | 2: missing missing  | 2
+                    """)
+    void followsTheResultsOfQueries(
+            String type,
+            AutoscalerMetric.TargetType targetType,
+            int target,
+            int current,
+            String members,
+            int desired) {
+        Autoscaler spec =
+                autoscaler(
+                        "'metrics': ["
+                                + AutoscalerFixture.jobsMetric(type, targetType, target)
+                                + "]");
+        WorkloadUsage usage = AutoscalerFixture.withResults(workload(current, members), spec);
+
+        assertThat(new AutoscalerStep(spec, current, usage, NO_HISTORY, NOW).decide().desired())
+                .isEqualTo(desired);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.autoscale.ScaleTarget;
@@ -11,6 +12,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.metrics.MetricResult;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -51,6 +53,7 @@ final class AutoscalingLoopTest implements ScaleClient {
     private final List<String> events = new ArrayList<>();
     private final List<Long> readAtSeconds = new ArrayList<>();
     private final CompletableFuture<MemberUsage> slowRead = new CompletableFuture<>();
+    private final CompletableFuture<MetricResult> slowQuery = new CompletableFuture<>();
     private final VirtualTimeDriver driver = start();
 
     private record OnePod(String workload) implements MemberWorkloads {
@@ -102,6 +105,23 @@ final class AutoscalingLoopTest implements ScaleClient {
         driver.advance(PERIOD);
 
         assertThat(readAtSeconds).containsExactly(15L, 19L, 30L, 30L, 45L);
+    }
+
+    @Test
+    void anAutoscalerWithoutResourceMetricsWaitsOnlyForItsQuery() {
+        create(
+                new ResourceKey(ResourceType.AUTOSCALERS, SHOP, "a"),
+                new ScaleTarget("apps/v1", "Deployment", "slow"),
+                "'maxReplicas': 5, 'metrics': ["
+                        + AutoscalerFixture.jobsMetric(
+                                "External", AutoscalerMetric.TargetType.AverageValue, 10)
+                        + "]");
+        driver.advance(PERIOD);
+        slowQuery.complete(new MetricResult.Samples(List.of(new MetricResult.Sample("", "", 30))));
+        driver.advance(Duration.ZERO);
+
+        assertThat(scaled).containsEntry("slow", 3);
+        assertThat(readAtSeconds).isEmpty();
     }
 
     @Test
@@ -157,6 +177,7 @@ final class AutoscalingLoopTest implements ScaleClient {
                         this,
                         () -> members,
                         this::read,
+                        (_, _, _) -> slowQuery,
                         () -> AutoscalerFixture.NOW.plus(driver.elapsed()));
         return new VirtualTimeDriver(store, TERM, sink, List.of(AutoscalingLoop.of(ports, PERIOD)));
     }

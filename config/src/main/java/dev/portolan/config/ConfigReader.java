@@ -339,7 +339,8 @@ public final class ConfigReader {
     private PortolanConfig.Telemetry telemetry() {
         return new PortolanConfig.Telemetry(
                 traceCollector(),
-                settings.read("telemetry.logFormat", LogFormat.TEXT, LogFormat::parse));
+                settings.read("telemetry.logFormat", LogFormat.TEXT, LogFormat::parse),
+                settings.booleanValue("telemetry.history"));
     }
 
     private Optional<URI> traceCollector() {

@@ -333,8 +333,11 @@ public record PortolanConfig(
      *     endpoint that ends in {@code /api/v2/spans}; empty to turn tracing off
      * @param logFormat {@code text}, or {@code json} for one object per line with the fields of the
      *     Elastic Common Schema
+     * @param history whether every write, decision, apply and event is logged with its object and
+     *     trace ID
      */
-    public record Telemetry(Optional<URI> traces, LogFormat logFormat) {
-        public static final Telemetry DEFAULTS = new Telemetry(Optional.empty(), LogFormat.TEXT);
+    public record Telemetry(Optional<URI> traces, LogFormat logFormat, boolean history) {
+        public static final Telemetry DEFAULTS =
+                new Telemetry(Optional.empty(), LogFormat.TEXT, false);
     }
 }

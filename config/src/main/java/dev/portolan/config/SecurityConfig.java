@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code
  *     api.pki}
+ * @param vault the Vault server for the key file and for members' credentials
  * @param tls an additional serving certificate for the Kubernetes and gRPC APIs
  * @param oidc the issuer whose ID tokens are accepted
  * @param audit the audit log; empty to write none
@@ -20,12 +21,14 @@ import java.util.Optional;
  */
 public record SecurityConfig(
         Optional<Path> keyFile,
+        Optional<Vault> vault,
         Optional<ApiTls> tls,
         Optional<Oidc> oidc,
         Optional<Audit> audit,
         Duration maxTokenLifetime) {
     public static final SecurityConfig DEFAULTS =
             new SecurityConfig(
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -80,4 +83,16 @@ public record SecurityConfig(
      * @param maxBackups the number of rotated files that are kept; 10 by default
      */
     public record Audit(Path path, Optional<Path> policyFile, int maxMegabytes, int maxBackups) {}
+
+    /**
+     * The connection to Vault.
+     *
+     * @param address the server's URL; required
+     * @param tokenFile the file with a token, which is read for every request; required
+     * @param caFile the CA certificates that verify the server; empty for the system's
+     * @param transitKey the key that encrypts the key file, as {@code MOUNT/NAME}; empty for a key
+     *     file in plaintext
+     */
+    public record Vault(
+            URI address, Path tokenFile, Optional<Path> caFile, Optional<String> transitKey) {}
 }

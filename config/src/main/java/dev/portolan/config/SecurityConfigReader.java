@@ -1,5 +1,7 @@
 package dev.portolan.config;
 
+import dev.portolan.model.net.BaseUrl;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ final class SecurityConfigReader {
     SecurityConfig read() {
         return new SecurityConfig(
                 settings.optionalPath("encryption.keyFile"),
+                vault(),
                 tls(),
                 oidc(),
                 audit(),
@@ -32,6 +35,22 @@ final class SecurityConfigReader {
                         SecurityConfig.DEFAULTS.maxTokenLifetime(),
                         Duration.ofHours(1),
                         Duration.ofDays(3650)));
+    }
+
+    private Optional<SecurityConfig.Vault> vault() {
+        if (!settings.hasSection("vault")) {
+            return Optional.empty();
+        }
+        Optional<Path> token = settings.required("vault.tokenFile", Path::of);
+        Optional<Path> authority = settings.optionalPath("vault.caFile");
+        Optional<String> key = settings.read("vault.transitKey", Optional.empty(), Optional::of);
+        if (key.filter(text -> !text.matches("\\w[\\w./-]*/\\w[\\w.-]*")).isPresent()) {
+            settings.reportProblem(
+                    "vault.transitKey", "must be MOUNT/NAME, such as transit/portolan");
+        }
+        return settings.required("vault.address", BaseUrl::parse)
+                .flatMap(address ->
+                        token.map(file -> new SecurityConfig.Vault(address, file, authority, key)));
     }
 
     private Optional<SecurityConfig.ApiTls> tls() {

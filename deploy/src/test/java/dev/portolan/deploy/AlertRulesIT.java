@@ -23,15 +23,21 @@ import java.util.stream.Stream;
 @Timeout(60)
 @Tag("slow")
 class AlertRulesIT {
-    private static final Path RULES = Path.of("prometheus", "alerts.yaml");
-    private static final Path TESTS = Path.of("prometheus", "alerts.test.yaml");
+    private static final Path[] RULES = {
+        Path.of("prometheus", "alerts.yaml"), Path.of("prometheus", "member-rules.yaml")
+    };
+    private static final Path[] TESTS = {
+        Path.of("prometheus", "alerts.test.yaml"), Path.of("prometheus", "member-rules.test.yaml")
+    };
     private static final Path RUNBOOKS = Path.of("prometheus", "runbooks");
     private static final Path GUIDE = Path.of("..", "docs", "guides", "monitoring.md");
 
     @Test
     void promtoolAcceptsTheRulesAndPassesTheirTests() throws Exception {
-        promtool("check", "rules", RULES.toString());
-        promtool("test", "rules", TESTS.toString());
+        for (int i = 0; i < RULES.length; i++) {
+            promtool("check", "rules", RULES[i].toString());
+            promtool("test", "rules", TESTS[i].toString());
+        }
     }
 
     @Test
@@ -89,7 +95,7 @@ class AlertRulesIT {
         }
     }
 
-    private static void promtool(String... arguments) throws Exception {
+    static void promtool(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.addFirst(ExternalPrograms.require("promtool").toString());
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -97,12 +103,12 @@ class AlertRulesIT {
         assertThat(process.waitFor()).as(output).isZero();
     }
 
-    private static List<String> matches(String regex, Path file) throws IOException {
-        return Pattern.compile(regex)
-                .matcher(Files.readString(file))
-                .results()
-                .map(match -> match.group(1))
-                .toList();
+    private static List<String> matches(String regex, Path... files) throws IOException {
+        var text = new StringBuilder();
+        for (Path file : files) {
+            text.append(Files.readString(file));
+        }
+        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
     }
 
     private static List<Path> files(Path directory) throws IOException {

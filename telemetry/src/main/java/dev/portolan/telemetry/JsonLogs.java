@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * @see <a href="https://www.elastic.co/docs/reference/ecs">ECS</a>
  */
 public final class JsonLogs {
-    private static final Pattern EVENT_NAME = Pattern.compile("event=([a-z0-9-]+)");
+    private static final Pattern EVENT_NAME =
+            Pattern.compile("event=([a-z0-9-]+)(?:(?: member=\\S+)? object=\"([\\w .:/-]+)\")?");
 
     private JsonLogs() {}
 
@@ -50,13 +51,19 @@ public final class JsonLogs {
         }
     }
 
-    /** Copies the {@code event=NAME} with which a message starts to {@code event.action}. */
+    /**
+     * Copies the {@code event=NAME} with which a message starts to {@code event.action}, and the
+     * object that follows to {@code portolan.object}.
+     */
     private static final class EventActionEncoder extends EcsEncoder {
         @Override
         protected void addCustomFields(ILoggingEvent event, StringBuilder json) {
             Matcher name = EVENT_NAME.matcher(String.valueOf(event.getFormattedMessage()));
             if (name.lookingAt()) {
                 json.append("\"event.action\":\"").append(name.group(1)).append("\",");
+                if (name.group(2) != null) {
+                    json.append("\"portolan.object\":\"").append(name.group(2)).append("\",");
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.portolan.telemetry;
 
+import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberAlert;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
@@ -7,6 +8,8 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.telemetry.GaugeSamples.Family;
 
 import io.prometheus.metrics.model.snapshots.Labels;
+
+import java.util.Comparator;
 
 /** The gauges {@code portolan_member_*}, from the status of a MemberCluster. */
 final class MemberMetrics {
@@ -39,6 +42,14 @@ final class MemberMetrics {
                     "portolan_member_alerts",
                     "AlertPolicies that match a firing alert about the member.");
 
+    private static final Family ROUND_TRIP =
+            new Family(
+                    "portolan_member_round_trip_seconds",
+                    "Median round-trip time to each of the first three peers by name.");
+
+    /** Enough to tell a slow member from a slow peer, without a series for every pair. */
+    private static final int MAX_PEERS = 3;
+
     private MemberMetrics() {}
 
     static void add(GaugeSamples samples, MemberCluster member) {
@@ -59,6 +70,14 @@ final class MemberMetrics {
                                     .filter(alert -> alert.state() == state)
                                     .count());
         }
+        member.status().latency().stream()
+                .sorted(Comparator.comparing(LatencySample::to))
+                .limit(MAX_PEERS)
+                .forEach(sample ->
+                        samples.add(
+                                ROUND_TRIP,
+                                labels.add("peer", sample.to().value()),
+                                sample.p50Millis() / 1000));
         addResources(samples, ALLOCATABLE, labels, member.status().allocatable(), 1);
         for (NodeShape shape : member.status().nodeShapes()) {
             addResources(samples, FREE, labels, shape.free(), shape.count());

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The metrics and traces of one control node, which it collects by decorating the interfaces
- * between modules. Without {@code telemetry.traces}, no tracing decorator is installed.
- * docs/reference/metrics.md lists the metrics. Thread-safe.
+ * between modules. Without {@code telemetry.traces} and {@code telemetry.history}, no tracing
+ * decorator is installed. docs/reference/metrics.md lists the metrics. Thread-safe.
  */
 public final class NodeTelemetry implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
@@ -48,11 +48,11 @@ public final class NodeTelemetry implements AutoCloseable {
     public NodeTelemetry(PortolanConfig config, ControlNode control, InstantSource clock) {
         this.control = control;
         this.traces =
-                config.telemetry()
-                        .traces()
-                        .map(collector ->
+                Optional.of(config.telemetry())
+                        .filter(settings -> settings.traces().isPresent() || settings.history())
+                        .map(settings ->
                                 new NodeTraces(
-                                        collector,
+                                        settings,
                                         config.node().name(),
                                         new TraceHandoff(control.store(), control::state, clock)));
         this.memberWrites =
@@ -122,7 +122,8 @@ public final class NodeTelemetry implements AutoCloseable {
 
     /** Returns the node's event sink, counted. */
     public EventSink events() {
-        return placement.counted(control.events());
+        return placement.counted(
+                traces.isPresent() ? traces.get().logged(control.events()) : control.events());
     }
 
     /** Wraps a scheduler to time its decisions. */

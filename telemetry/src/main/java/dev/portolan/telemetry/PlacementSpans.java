@@ -23,11 +23,7 @@ final class PlacementSpans {
                 .put("portolan.unplaced", placement.status().unplaced())
                 .put("portolan.based_on", placement.spec().basedOn().value())
                 .put("portolan.reason", placement.status().reason())
-                .put(
-                        "portolan.clusters",
-                        placement.spec().clusters().stream()
-                                .map(share -> share.cluster() + "=" + share.replicas())
-                                .toArray(String[]::new))
+                .put("portolan.clusters", shares(placement))
                 .build();
     }
 
@@ -47,5 +43,11 @@ final class PlacementSpans {
             attributes.put("portolan.refused_by", verdict.refusedBy());
         }
         span.addEvent("cluster", attributes.build());
+    }
+
+    static String[] shares(Placement placement) {
+        return placement.spec().clusters().stream()
+                .map(share -> share.cluster() + "=" + share.replicas())
+                .toArray(String[]::new);
     }
 }

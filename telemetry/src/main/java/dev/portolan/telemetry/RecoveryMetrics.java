@@ -2,14 +2,18 @@ package dev.portolan.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.BackupLocation;
+import dev.portolan.model.volume.ClaimFinder;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.telemetry.GaugeSamples.Family;
 
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -17,6 +21,10 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The gauges {@code portolan_dr_*} of a protected application. The lag is computed at each scrape,
@@ -97,6 +105,12 @@ final class RecoveryMetrics {
             new Family(
                     "portolan_backup_last_control_timestamp_seconds",
                     "Unix time of the control cluster's newest backup in a bucket.");
+
+    private static final Family CLAIM =
+            new Family(
+                    "portolan_dr_claim",
+                    "1 for each of the application's first 32 protected claims.");
+    private static final int MAX_CLAIMS = 32;
 
     private RecoveryMetrics() {}
 
@@ -181,6 +195,35 @@ final class RecoveryMetrics {
         state.get(ResourceKey.of(ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
                 .map(policy -> ReplicationPolicy.read(policy.content()).spec().rpoDuration())
                 .ifPresent(rpo -> samples.add(RPO_TARGET, labels, seconds(rpo)));
+        state.get(application.workloadKey()).stream()
+                .flatMap(workload -> claimsOf(application, workload.content(), state))
+                .distinct()
+                .limit(MAX_CLAIMS)
+                .forEach(
+                        claim -> samples.add(CLAIM, labels.add("persistentvolumeclaim", claim), 1));
+    }
+
+    private static Stream<String> claimsOf(
+            ProtectedApplication application, Document workload, FederationState state) {
+        Function<String, Optional<Document>> claims =
+                name ->
+                        state.get(
+                                        new ResourceKey(
+                                                ResourceType.VOLUME_CLAIMS,
+                                                application.namespace(),
+                                                name))
+                                .map(StoredObject::content);
+        var finder = new ClaimFinder(workload, application.maxPods(), claims);
+        return IntStream.range(
+                        0,
+                        Math.clamp(
+                                workload.at("spec", "replicas").asInt(1), 1, application.maxPods()))
+                .boxed()
+                .flatMap(pod ->
+                        application.spec().groups().stream()
+                                .map(group -> finder.claimsOfPod(pod, group.pvcSelector())))
+                .flatMap(List::stream)
+                .map(VolumeGroup.ClaimStorage::claim);
     }
 
     private static void add(GaugeSamples samples, Labels labels, Recovery recovery) {

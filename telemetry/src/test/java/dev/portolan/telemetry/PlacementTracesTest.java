@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.config.LogFormat;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
@@ -75,7 +77,8 @@ final class PlacementTracesTest {
             try (var store = new InMemoryStore();
                     var traces =
                             new NodeTraces(
-                                    url,
+                                    new PortolanConfig.Telemetry(
+                                            Optional.of(url), LogFormat.TEXT, false),
                                     "portolan-1",
                                     new TraceHandoff(store, store::state, () -> Instant.EPOCH))) {
                 assertThat(traces.traced(ignored -> stale).commit(commit)).isEqualTo(stale);

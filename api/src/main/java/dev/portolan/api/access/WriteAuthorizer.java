@@ -7,7 +7,7 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;
-import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.SecretReference;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.OverridePolicy;
@@ -27,6 +27,7 @@ import dev.portolan.model.workload.Workload;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,6 +41,16 @@ import java.util.stream.Stream;
  * that an object makes Portolan do. Thread-safe.
  */
 public final class WriteAuthorizer {
+    /** The fields of each kind's spec that decide where its {@code credentialsRef} is sent. */
+    private static final Map<ResourceType, List<String>> CREDENTIAL_DESTINATIONS =
+            Map.of(
+                    ResourceType.MEMBER_CLUSTERS,
+                    List.of("endpoint", "mode"),
+                    ResourceType.PROMETHEUS_SERVERS,
+                    List.of("url", "caBundle"),
+                    ResourceType.IMAGE_POLICIES,
+                    List.of("repositories", "caBundle"));
+
     /**
      * Types that Portolan's controllers trust as their own state. Namespace roles never grant write
      * access to them.
@@ -355,19 +366,16 @@ public final class WriteAuthorizer {
     }
 
     private void checkCredentials(ObjectWrite write) {
-        if (write.type().equals(ResourceType.MEMBER_CLUSTERS)
-                && Stream.of("endpoint", "credentialsRef", "mode")
+        List<String> destination = CREDENTIAL_DESTINATIONS.get(write.type());
+        if (destination != null
+                && write.object().has("spec", "credentialsRef")
+                && Stream.concat(destination.stream(), Stream.of("credentialsRef"))
                         .anyMatch(field -> write.changes("spec", field))) {
-            MemberCluster.read(write.object())
-                    .spec()
-                    .credentialsRef()
-                    .ifPresent(secret ->
-                            require(
-                                    write,
-                                    "get",
-                                    secret.key(),
-                                    "Portolan sends the Secret in spec.credentialsRef to the"
-                                            + " endpoint"));
+            require(
+                    write,
+                    "get",
+                    write.object().read(SecretReference.class, "spec", "credentialsRef").key(),
+                    "Portolan sends the Secret in spec.credentialsRef to the endpoint");
         }
     }
 

@@ -8,7 +8,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -51,18 +50,8 @@ public final class AutoscalerCheck implements AdmissionCheck {
 
     private static Review reviewSpec(Document object) {
         try {
-            boolean needsAdapter =
-                    Autoscaler.read(object).metrics().stream()
-                            .anyMatch(metric -> !metric.source().isResource());
-            return needsAdapter && !Autoscaler.isPerMember(object)
-                    ? Review.allowedWithWarnings(
-                            List.of(
-                                    "the control cluster reads no Pods, Object or External metrics,"
-                                        + " so this autoscaler never scales down; to run it in each"
-                                        + " member, annotate it with "
-                                            + Autoscaler.PER_MEMBER_ANNOTATION
-                                            + "=true"))
-                    : Review.ALLOWED;
+            var _ = Autoscaler.read(object);
+            return Review.ALLOWED;
         } catch (DocumentException e) {
             return Review.invalid(e.field(), e.problem());
         }

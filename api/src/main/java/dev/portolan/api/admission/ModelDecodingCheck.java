@@ -4,9 +4,11 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
@@ -63,6 +65,8 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     Map.entry(ResourceType.SCALING_SCHEDULES, ScalingSchedule::read),
                     Map.entry(ResourceType.GLOBAL_NAMES, GlobalName::read),
                     Map.entry(ResourceType.ALERT_POLICIES, AlertPolicy::read),
+                    Map.entry(ResourceType.PROMETHEUS_SERVERS, PrometheusServer::read),
+                    Map.entry(ResourceType.IMAGE_POLICIES, ImagePolicy::read),
                     Map.entry(ResourceType.ZONE_DELEGATIONS, ZoneDelegation::read),
                     Map.entry(ResourceType.DNS_ENDPOINTS, DnsEndpoint::read),
                     Map.entry(ResourceType.PLACEMENT_PLUGINS, PlacementPlugin::read));

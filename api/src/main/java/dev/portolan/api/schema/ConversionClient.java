@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 
-import dev.portolan.api.protocol.WebhookHttp;
+import dev.portolan.api.protocol.OutboundHttp;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -118,7 +118,7 @@ final class ConversionClient {
 
     private static Document sendToUrl(String url, String caBundle, Document review)
             throws IOException, InterruptedException {
-        var exchange = WebhookHttp.post(url, caBundle, TIMEOUT, review.toBytes());
+        var exchange = OutboundHttp.postReview(url, caBundle, TIMEOUT, review.toBytes());
         try {
             HttpResponse<byte[]> response = exchange.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (response.statusCode() / 100 != 2) {

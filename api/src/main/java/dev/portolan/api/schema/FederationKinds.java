@@ -25,6 +25,8 @@ final class FederationKinds {
                     "scalingschedules",
                     "zonedelegations",
                     "alertpolicies",
+                    "prometheusservers",
+                    "imagepolicies",
                     "placements",
                     "rollouts",
                     "memberservices",

@@ -10,9 +10,11 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.policy.FailoverRule;
+import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PlacementQuota;
@@ -76,6 +78,8 @@ class BundledCrdsTest {
                 Arguments.of("placementplugins", "spec", PlacementPlugin.Spec.class),
                 Arguments.of("resourceinterpreters", "spec", ResourceInterpreter.Spec.class),
                 Arguments.of("globalnames", "spec", GlobalName.Spec.class),
+                Arguments.of("prometheusservers", "spec", PrometheusServer.class),
+                Arguments.of("imagepolicies", "spec", ImagePolicy.Spec.class),
                 Arguments.of("alertpolicies", "spec", AlertPolicy.Spec.class),
                 Arguments.of("alertpolicies", "status", AlertPolicy.Status.class),
                 Arguments.of("zonedelegations", "spec", ZoneDelegation.Spec.class),

@@ -13,7 +13,6 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -87,7 +86,7 @@ final class SingleMemberFixture implements AutoCloseable {
                                 discardingEventSink()),
                         controlStore,
                         MemberWriteObserver.NONE,
-                        CopyAdmission.NONE,
+                        MembersRuntime.Extensions.NONE,
                         MembersOptions.DEFAULTS,
                         new FederationUid("bench"),
                         InstantSource.system());

@@ -4,8 +4,12 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.fixture.ExternalPrograms;
-import dev.portolan.model.fixture.LabLayout;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
+
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.AfterAll;
@@ -20,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +59,10 @@ class AlertPolicyIT {
                         - sh
                         - -c
                         - |
-                          cd /tmp; echo ${NODE%-2} >index.html; httpd -p 8080; errors=0
+                          cd /tmp; touch exporters; echo ${NODE%-2} >index.html; httpd -p 8080; errors=0
                           while sleep 0.5; do
                             wget -qO/dev/null 127.0.0.1:8080 || let errors++
-                            echo http_errors_total $errors >next; mv next metrics
+                            { echo http_errors_total $errors; sed "s/NOW/$(date +%s)/" exporters; } >next; mv next metrics
                           done
             ---
             {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker}, spec: {replicas: 0, PODS(worker)}}
@@ -72,8 +75,7 @@ class AlertPolicyIT {
     private final LabFederation federation;
     private final TestNamespace namespace;
     private final LabKubectl control;
-    private final List<Process> servers = new ArrayList<>();
-    private Path directory;
+    private LabPrograms programs;
 
     AlertPolicyIT(LabFederation federation) {
         this.federation = federation;
@@ -83,7 +85,7 @@ class AlertPolicyIT {
 
     @BeforeAll
     void connectAlertmanager(@TempDir Path files) throws IOException {
-        directory = files;
+        programs = new LabPrograms(federation, files);
         LabKubectl follower =
                 federation.control(federation.leader() % federation.controlNodes() + 1);
         follower.run("apply", "-f", POLICIES);
@@ -123,17 +125,15 @@ class AlertPolicyIT {
 
     @AfterAll
     void stop() throws InterruptedException {
-        for (Process server : servers) {
-            server.destroyForcibly().waitFor();
-        }
+        programs.close();
         federation.control().run("delete", "--ignore-not-found", "-f", POLICIES);
         namespace.delete();
     }
 
     @Test
     void trafficAndNewReplicasAvoidAMemberWhileItsErrorRateIsHigh() throws IOException {
-        Files.writeString(
-                directory.resolve("rules.yaml"),
+        programs.write(
+                "rules.yaml",
                 "groups: [{name: web, rules: [{alert: HighErrorRate, expr:"
                         + " 'rate(http_errors_total[10s]) > 0.2'}]}]");
         List<String> targets =
@@ -174,6 +174,131 @@ class AlertPolicyIT {
         eventually(() -> assertThat(podsOf("worker")).containsExactly(2L, 2L, 2L));
         assertThat(control.run("get", "events", "-A")).contains("AlertEnforced", "AlertEnded");
         control.run("scale", "deployment/worker", "--replicas=0");
+    }
+
+    /**
+     * The history is made up, and so are the series of other exporters, which a pod in beta serves.
+     */
+    @Test
+    void theShippedRulesLowerAMembersScoreAndTheConsoleGetsItsTrend() throws Exception {
+        programs.write("history", history());
+        programs.run(
+                "promtool tsdb create-blocks-from openmetrics --max-block-duration=999h history"
+                        + " past");
+        programs.write(
+                "shipped.yaml",
+                Files.readString(LabFederation.ROOT.resolve("deploy/prometheus/member-rules.yaml"))
+                        .replaceAll("(for|interval): \\w+", "$1: 3s"));
+        LabKubectl beta = namespace.member("beta");
+        Process prometheus =
+                start(
+                        "prometheus",
+                        """
+                        global: {scrape_interval: 2s}
+                        rule_files: [shipped.yaml]
+                        alerting: {alertmanagers: [{static_configs: [{targets: ["%s"]}]}]}
+                        scrape_configs:
+                          - {job_name: portolan, static_configs: [{targets: ["172.31.240.1:9153"]}]}
+                          - {job_name: beta, static_configs: [{targets: ["%s:8080"], labels: {member: beta}}]}
+                        """
+                                .formatted(
+                                        ALERTMANAGER, beta.exec("deployment/web", "hostname -i")),
+                        "--storage.tsdb.path=past",
+                        "--web.listen-address=127.0.0.1:19091");
+        control.apply(PromQlIT.SERVER.formatted(19091));
+        try {
+            beta.exec(
+                    "deployment/web",
+                    """
+                    exec >/tmp/exporters
+                    echo 'hubble_drop_total{reason="FIB_LOOKUP_FAILED"} NOW000'; echo hubble_flows_processed_total NOW0000
+                    seq 5 | sed 's/.*/kube_pod_container_status_restarts_total{pod="&"} NOW/'
+                    for sample in portolan_dr_claim:1 kubelet_volume_stats_available_bytes:15 kubelet_volume_stats_capacity_bytes:100; do
+                      echo $sample | sed 's/:/{namespace="shop",application="db",persistentvolumeclaim="data"} /'
+                    done
+                    """);
+            federation.lab("delay", "beta", "150");
+            eventually(() ->
+                    assertThat(firing())
+                            .map(labels ->
+                                    labels.get("alertname")
+                                            + " "
+                                            + labels.getOrDefault("member", "-"))
+                            .containsOnly(
+                                    "PortolanMemberLatencyAnomaly beta",
+                                    "PortolanMemberRestartAnomaly beta",
+                                    "PortolanMemberPacketDrops beta",
+                                    "PortolanMemberFillingUp beta",
+                                    "PortolanVolumeFillingUp -"));
+            eventually(() ->
+                    assertThat(MemberCluster.read(control.get("membercluster/beta")).scorePenalty())
+                            .isEqualTo(50));
+            eventually(() ->
+                    assertThat(
+                                    federation
+                                            .portolan(
+                                                    "explain",
+                                                    "deployment/web",
+                                                    "--details",
+                                                    "-n",
+                                                    namespace.name())
+                                            .success())
+                            .contains("AlertPolicy degraded"));
+            JsonNode cpu =
+                    Document.parse(control.run("get", "--raw", "/portolan/v1/trends?member=beta"))
+                            .items("trends")
+                            .getFirst();
+            assertThat(cpu.path("history").size()).isGreaterThan(200);
+            assertThat(cpu.path("daysLeft").asDouble()).isBetween(4.0, 8.0);
+            assertThat(
+                            control.as("mallory")
+                                    .attempt("get", "--raw", "/portolan/v1/trends?member=beta")
+                                    .err())
+                    .contains("Forbidden");
+        } finally {
+            federation.lab("delay", "beta", "0");
+            control.run("delete", "prometheusserver/default");
+            prometheus.destroyForcibly().waitFor();
+            fire(firing(), Duration.ZERO);
+        }
+    }
+
+    /** Returns nine days of the recorded series, in which beta and a claim fill by 3 % a day. */
+    private static String history() {
+        var text = new StringBuilder();
+        long now = Instant.now().getEpochSecond();
+        for (int minutes = 9 * 1_440; minutes > 5; minutes--) {
+            String time = " " + (now - 60L * minutes) + "\n";
+            for (String labels :
+                    List.of(
+                            "member='beta',resource='cpu'",
+                            "namespace='shop',application='db',resource='data'")) {
+                text.append(
+                        "portolan:fullness:ratio{"
+                                + labels
+                                + "} "
+                                + (0.85 - 0.03 * minutes / 1_440)
+                                + time);
+            }
+            text.append("portolan:restarting_containers:count{member='beta'} 0" + time);
+            for (List<String> pair :
+                    Lists.cartesianProduct(LabFederation.MEMBERS, LabFederation.MEMBERS)) {
+                text.append(
+                        "portolan:round_trip:seconds{member='%s',peer='%s'} 0.03"
+                                        .formatted(pair.toArray())
+                                + time);
+            }
+        }
+        return text.toString().replace('\'', '"') + "# EOF\n";
+    }
+
+    /** Returns the labels of Alertmanager's alerts. */
+    private List<Map<String, String>> firing() throws IOException {
+        return Json.mapper()
+                .readTree(programs.run("curl -fsS " + ALERTMANAGER + "/api/v2/alerts"))
+                .valueStream()
+                .map(alert -> ObjectFields.stringMap(alert.path("labels")))
+                .toList();
     }
 
     @Test
@@ -233,29 +358,24 @@ class AlertPolicyIT {
 
     @Test
     void aSenderWithoutCredentialsIsRefused() {
-        assertThat(post(serverOf(control) + "/portolan/v1/alerts", "{}").err()).contains("401");
+        assertThat(programs.post(serverOf(control) + "/portolan/v1/alerts", "{}").err())
+                .contains("401");
     }
 
-    private void start(String program, String configuration, String... options) throws IOException {
-        List<String> command =
-                federation.inLabNetwork(
-                        ExternalPrograms.require(program).toString(),
-                        "--config.file="
-                                + Files.writeString(
-                                        directory.resolve(program + ".yaml"), configuration));
-        command.addAll(List.of(options));
-        servers.add(
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(LabLayout.HOME.resolve(program + ".log").toFile())
-                        .start());
+    private Process start(String program, String configuration, String... options)
+            throws IOException {
+        return programs.start(
+                program
+                        + " --config.file="
+                        + programs.write(program + ".yaml", configuration)
+                        + " "
+                        + String.join(" ", options));
     }
 
     /** Gives Alertmanager alerts that end after a time. */
     private void fire(List<Map<String, String>> alerts, Duration duration) {
         Instant now = Instant.now();
-        post(
+        programs.post(
                         ALERTMANAGER + "/api/v2/alerts",
                         Json.array(
                                         alerts.stream()
@@ -270,19 +390,6 @@ class AlertPolicyIT {
                                                 .toList())
                                 .toString())
                 .success();
-    }
-
-    private CommandResult post(String url, String json) {
-        return CommandResult.run(
-                federation.inLabNetwork(
-                        ExternalPrograms.require("curl").toString(),
-                        "-fsSk",
-                        "--noproxy",
-                        "*",
-                        "--json",
-                        "@-",
-                        url),
-                json);
     }
 
     private List<String> alertStates() {

@@ -269,7 +269,7 @@ final class LabFederation implements AutoCloseable {
                         "--cache-dir=" + LabLayout.HOME.resolve("kubectl-cache")));
     }
 
-    private static Path nodeDirectory(int node) {
+    static Path nodeDirectory(int node) {
         return node == 1 ? LabLayout.HOME : LabLayout.HOME.resolve("control-" + node);
     }
 

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -390,28 +389,8 @@ class ServiceRoutingIT {
                         .doesNotContain("front"));
     }
 
-    /**
-     * Installs {@code NAME.yaml} from the directory in the system property {@code portolan.crds}.
-     * Without that property, it installs a CRD that validates nothing.
-     */
     private void define(LabKubectl member, String name, String version, String kind) {
-        String[] parts = name.split("\\.", 2);
-        String definition =
-                Optional.ofNullable(System.getProperty("portolan.crds"))
-                        .map(directory -> LabFederation.read(Path.of(directory, name + ".yaml")))
-                        .orElse(
-                                """
-                                apiVersion: apiextensions.k8s.io/v1
-                                kind: CustomResourceDefinition
-                                metadata: {name: %s, annotations: {api-approved.kubernetes.io: unapproved}}
-                                spec:
-                                  group: %s
-                                  scope: Namespaced
-                                  names: {plural: %s, kind: %s}
-                                  versions:
-                                    - {name: %s, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-                                """
-                                        .formatted(name, parts[1], parts[0], kind, version));
+        String definition = ForeignCrds.read(name, version, kind, "Namespaced");
         member.attemptWithInput(definition, "create", "-f", "-").success();
         cleanups.add(() -> member.run("delete", "crd", name));
         eventually(() -> member.get(name));

@@ -4,8 +4,8 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.placement.PodRefusal;
 
 import org.junit.jupiter.api.AfterAll;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.members.connect.Base64Text;
+import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;

@@ -1,8 +1,8 @@
 package dev.portolan.cli.client;
 
-import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubernetesClientSettings;
+import dev.portolan.model.object.Base64Text;
 
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.api.model.NamedContextBuilder;

@@ -3,7 +3,7 @@ package dev.portolan.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.members.connect.Base64Text;
+import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.object.ObjectFields;
 
 import io.fabric8.kubernetes.client.http.BasicBuilder;

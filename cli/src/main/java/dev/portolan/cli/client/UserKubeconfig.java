@@ -3,11 +3,11 @@ package dev.portolan.cli.client;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.Base64Text;
 
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.vertx.core.net.ProxyOptions;

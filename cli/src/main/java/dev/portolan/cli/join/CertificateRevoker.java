@@ -3,11 +3,11 @@ package dev.portolan.cli.join;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 
 import java.util.Base64;

@@ -3,12 +3,13 @@ package dev.portolan.cli.join;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.recovery.RecoveryClient;
+import dev.portolan.members.connect.ExternalCredentials;
 import dev.portolan.members.connect.MemberAccess;
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -79,7 +80,8 @@ public final class MemberRegistry {
 
     /**
      * Opens a member with the credentials that the control cluster holds for it. Returns empty in
-     * pull mode, where only the leader reaches the API server, and without a Secret.
+     * pull mode, where only the leader reaches the API server, and without a Secret that holds
+     * them.
      */
     public Optional<ClusterClient> open(MemberCluster member) {
         try {
@@ -87,6 +89,7 @@ public final class MemberRegistry {
                     .credentialsRef()
                     .filter(_ -> member.spec().mode() == ConnectionMode.Push)
                     .flatMap(reference -> find(reference.key()))
+                    .filter(secret -> !ExternalCredentials.isReference(secret))
                     .map(secret ->
                             ClusterClient.fromSecret(
                                     member.name(), MemberAccess.of(member.spec(), secret)));

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.agent.AgentObjects;
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

@@ -12,6 +12,7 @@ rules:
   - {apiGroups: [""], resources: [nodes, pods, events], verbs: [get, list, watch]}
   - {apiGroups: [apps], resources: [controllerrevisions], verbs: [list, watch]}
   - {apiGroups: [storage.k8s.io], resources: [storageclasses, csistoragecapacities], verbs: [get, list, watch]}
+  - {apiGroups: [topology.node.k8s.io], resources: [noderesourcetopologies], verbs: [list, watch]}
   - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], verbs: [get, list, watch]}
   # Propagation
   - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch, delete]}

@@ -5,13 +5,17 @@ import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.command.ControlAccessOptions;
 import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.control.store.encryption.EncryptionStatus;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
+import dev.portolan.daemon.node.VaultWiring;
+import dev.portolan.model.control.KeyWrapper;
 import dev.portolan.model.resource.ResourceKey;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,11 +35,14 @@ public final class EncryptionCommand {
     @Mixin private ControlAccessOptions server;
 
     @Command(name = "add-key", description = "Adds a new key to a key file, or creates the file.")
-    void addKey(@Parameters(paramLabel = "FILE", description = "The key file.") Path file) {
+    void addKey(
+            @Parameters(paramLabel = "FILE", description = "The key file.") Path file,
+            @Mixin SettingsOptions settings)
+            throws IOException {
+        var keys = new KeyFile(file, wrapperOf(settings));
         boolean isNew = Files.notExists(file);
-        SecretKeyset keyset =
-                isNew ? SecretKeyset.generate() : SecretKeyset.read(file).withNewKey();
-        PrivateFiles.write(file, keyset.toJson());
+        SecretKeyset keyset = isNew ? SecretKeyset.generate() : keys.read().withNewKey();
+        PrivateFiles.write(file, keys.encode(keyset));
         String summary =
                 isNew
                         ? "Created "
@@ -59,8 +66,11 @@ public final class EncryptionCommand {
             description = "Removes a key that the cluster no longer uses from a key file.")
     void removeKey(
             @Parameters(paramLabel = "FILE", description = "The key file.") Path file,
-            @Parameters(paramLabel = "ID", description = "The key's ID.") String keyId) {
-        SecretKeyset remaining = SecretKeyset.read(file).without(keyId);
+            @Parameters(paramLabel = "ID", description = "The key's ID.") String keyId,
+            @Mixin SettingsOptions settings)
+            throws IOException {
+        var keys = new KeyFile(file, wrapperOf(settings));
+        SecretKeyset remaining = keys.read().without(keyId);
         EncryptionStatus status = readStatus();
         if (status.needs(keyId) || !status.active().equals(Optional.of(remaining.primary()))) {
             throw new ClientException(
@@ -68,10 +78,30 @@ public final class EncryptionCommand {
                             + remaining.primary()
                             + "; see `portolan encryption status`");
         }
-        PrivateFiles.write(file, remaining.toJson());
+        PrivateFiles.write(file, keys.encode(remaining));
         output.print(
                 Map.of("file", file.toString(), "removed", keyId),
                 "Removed key " + keyId + " from " + file + ". Older backups still need it.");
+    }
+
+    @Command(
+            name = "wrap",
+            description = "Encrypts a key file with the key in the setting vault.transitKey.")
+    void wrap(
+            @Parameters(paramLabel = "FILE", description = "The key file.") Path file,
+            @Mixin SettingsOptions settings)
+            throws IOException {
+        Optional<KeyWrapper> wrapper = wrapperOf(settings);
+        if (wrapper.isEmpty()) {
+            throw new ClientException(
+                    "vault.transitKey is not set; name the settings with --config");
+        }
+        PrivateFiles.write(file, new KeyFile(file, wrapper).encode(KeyFile.plaintext(file).read()));
+        output.print(
+                Map.of("file", file.toString()),
+                "Encrypted "
+                        + file
+                        + ". Copy it to every node, and restart each with these settings.");
     }
 
     @Command(
@@ -103,5 +133,9 @@ public final class EncryptionCommand {
 
     private static String describe(List<String> keys) {
         return keys.isEmpty() ? "none" : String.join(", ", keys);
+    }
+
+    private static Optional<KeyWrapper> wrapperOf(SettingsOptions settings) throws IOException {
+        return VaultWiring.keyWrapper(settings.read(Map.of()));
     }
 }

@@ -77,7 +77,7 @@ final class RestoreCommand implements Callable<Integer> {
                         dataDir.map(path -> Map.of("node.dataDir", path.toString()))
                                 .orElseGet(Map::of));
         Backup contents = readBackup();
-        var cipher = new SecretCipher(Optional.of(EncryptionKeyFile.path(config)));
+        var cipher = new SecretCipher(Optional.of(EncryptionKeyFile.of(config)));
         cipher.requireReadable(
                 SecretCipher.listSecrets(type -> contents.state().list(type, Namespace.NONE)));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());

@@ -26,6 +26,8 @@ import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.diff.DiffRoute;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.integrations.alerts.AlertWebhook;
+import dev.portolan.integrations.images.ImageAdmission;
+import dev.portolan.integrations.prometheus.TrendRoute;
 import dev.portolan.members.pull.AgentEndpoint;
 import dev.portolan.members.pull.AgentRegistry;
 import dev.portolan.members.pull.PullProtocol;
@@ -104,7 +106,12 @@ final class ApiWiring {
                         store,
                         new ConversionWebhookProxy(core.loops()::link));
         admissions = DnsNameAdmission.afterBuiltIns(kinds, core.control());
-        dynamicAdmission = new DynamicAdmission(store, kinds, new AdmissionMetrics(registry));
+        dynamicAdmission =
+                new DynamicAdmission(
+                        store,
+                        kinds,
+                        new AdmissionMetrics(registry),
+                        new ImageAdmission(store, kinds, clock));
         whatIf = new SimulatedWhatIf(Scheduler.standard(), core.control()::state, clock);
         placements =
                 new StoreBackedPlacementOperations(
@@ -136,6 +143,7 @@ final class ApiWiring {
                                 List.of(
                                         diffRoute(),
                                         ServiceRoutesQuery.of(store),
+                                        TrendRoute.of(store, clock),
                                         AlertWebhook.of(store, core.telemetry().events(), clock),
                                         DnsLookupRoute.of(
                                                 dns,

@@ -39,7 +39,7 @@ public final class ControlWiring {
                                 layout.directory(),
                                 clock)
                         .withJoin(control.join())
-                        .withKeyFile(EncryptionKeyFile.path(config))
+                        .withKeyFile(EncryptionKeyFile.of(config))
                         .withLimits(limits(control))
                         .withCredentials(credentials);
         options =

@@ -9,6 +9,7 @@ import dev.portolan.control.engines.ControlNode;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.dns.names.GlobalNameValidator;
+import dev.portolan.integrations.prometheus.QueryCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
@@ -29,6 +30,7 @@ record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionChec
         admissions.add(new DnsNameAdmission(new GlobalNameValidator(control::state)));
         admissions.add(new RevocationAdmission(control));
         admissions.add(new AutoscalerCheck());
+        admissions.add(new QueryCheck());
         admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(control.store())));
         return List.copyOf(admissions);
     }

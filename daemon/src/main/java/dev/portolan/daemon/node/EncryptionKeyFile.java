@@ -3,6 +3,7 @@ package dev.portolan.daemon.node;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.encryption.EncryptionException;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
 
 import org.slf4j.Logger;
@@ -16,6 +17,10 @@ public final class EncryptionKeyFile {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionKeyFile.class);
 
     private EncryptionKeyFile() {}
+
+    public static KeyFile of(PortolanConfig config) {
+        return new KeyFile(path(config), VaultWiring.keyWrapper(config));
+    }
 
     /** Returns {@code encryption.keyFile}, or its default. */
     public static Path path(PortolanConfig config) {
@@ -48,7 +53,7 @@ public final class EncryptionKeyFile {
                             + " it, see docs/guides/security.md to encrypt Secrets\"",
                     file);
         } else {
-            PrivateFiles.write(file, SecretKeyset.generate().toJson());
+            PrivateFiles.write(file, of(config).encode(SecretKeyset.generate()));
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.integrations.alerts.AlertController;
+import dev.portolan.integrations.prometheus.PrometheusMetricSource;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.pull.AgentTunnels;
@@ -24,6 +25,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.rebalance.RebalancePreview;
@@ -82,6 +84,7 @@ final class LeaderLoops implements AutoCloseable {
     private final Ports ports;
     private final ControlNode control;
     private final NodeTelemetry telemetry;
+    private final MetricSource metrics;
     private final PortolanNode.Environment environment;
     private final CompletableFuture<Api> startedApi = new CompletableFuture<>();
     private final Duration leaderTimeout;
@@ -105,6 +108,7 @@ final class LeaderLoops implements AutoCloseable {
         this.ports = ports;
         control = ports.control();
         telemetry = ports.telemetry();
+        metrics = new PrometheusMetricSource(control.store());
         this.environment = environment;
         this.leaderTimeout = leaderTimeout;
         this.retryForever = retryForever;
@@ -180,7 +184,10 @@ final class LeaderLoops implements AutoCloseable {
                                     telemetry.controllerPorts(),
                                     ports.limitedStore(),
                                     telemetry.memberWrites(),
-                                    this::denial,
+                                    new MembersRuntime.Extensions(
+                                            this::denial,
+                                            metrics,
+                                            VaultWiring.secrets(ports.config())),
                                     environment.timing().members().withInventory(inventory),
                                     federation,
                                     environment.clock()));
@@ -259,6 +266,7 @@ final class LeaderLoops implements AutoCloseable {
                         // The autoscalers of one period run together, and share one view.
                         Suppliers.memoizeWithExpiration(members::workloads, period.dividedBy(10)),
                         new ResourceMetricsReader(members::link, period.dividedBy(2))::read,
+                        metrics,
                         environment.clock()),
                 period);
     }

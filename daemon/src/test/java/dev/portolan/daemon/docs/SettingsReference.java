@@ -34,6 +34,8 @@ final class SettingsReference {
             Map.of(
                     "security.keyFile",
                     "encryption.keyFile",
+                    "security.vault",
+                    "vault",
                     "security.tls",
                     "api.tls",
                     "security.oidc",

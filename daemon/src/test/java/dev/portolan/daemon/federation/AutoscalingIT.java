@@ -245,7 +245,7 @@ class AutoscalingIT {
                         + " 5}}}]}}";
         var patched =
                 federation.kubectl().run("-n", namespace.name(), "patch", "hpa/shop", "-p", queue);
-        assertThat(patched.err()).contains("Warning: the control cluster reads no Pods");
+        assertThat(patched.err()).contains("Warning: there is no PrometheusServer default");
 
         run("delete", "hpa", "shop");
         awaitShares(3, 3);

@@ -13,6 +13,7 @@ import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.store.encryption.EncryptionStatus;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.fixture.LoopbackPorts;
@@ -124,7 +125,7 @@ class EncryptionAtRestIT {
         for (ConfiguredNode node : nodes) {
             PrivateFiles.write(node.directory().resolve(KEY_FILE), Files.readString(keys));
         }
-        String keyId = SecretKeyset.read(keys).primary();
+        String keyId = KeyFile.plaintext(keys).read().primary();
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         nodes.getFirst()

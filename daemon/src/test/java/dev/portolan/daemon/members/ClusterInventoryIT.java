@@ -15,7 +15,6 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -60,7 +59,7 @@ class ClusterInventoryIT {
                     new ControllerRuntime.Ports(federation, leadership, sink),
                     federation,
                     MemberWriteObserver.NONE,
-                    CopyAdmission.NONE,
+                    MembersRuntime.Extensions.NONE,
                     MembersOptions.DEMO,
                     new FederationUid("the-federation"),
                     InstantSource.system());

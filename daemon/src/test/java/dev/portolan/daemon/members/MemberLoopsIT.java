@@ -18,7 +18,6 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -79,7 +78,7 @@ class MemberLoopsIT {
                                         events.add(reason + ": " + message)),
                         federation,
                         MemberWriteObserver.NONE,
-                        CopyAdmission.NONE,
+                        MembersRuntime.Extensions.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),
                         InstantSource.system());

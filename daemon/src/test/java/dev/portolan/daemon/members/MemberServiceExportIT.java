@@ -11,7 +11,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -56,7 +55,7 @@ class MemberServiceExportIT {
                                 (object, severity, reason, message) -> {}),
                         federation,
                         MemberWriteObserver.NONE,
-                        CopyAdmission.NONE,
+                        MembersRuntime.Extensions.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),
                         InstantSource.system());

@@ -19,7 +19,6 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -138,7 +137,7 @@ class MemberViewPortsIT {
                                         federation, follower, (_, _, _, _) -> {}),
                                 federation,
                                 MemberWriteObserver.NONE,
-                                CopyAdmission.NONE,
+                                MembersRuntime.Extensions.NONE,
                                 MembersOptions.DEFAULTS,
                                 new FederationUid("ours"),
                                 InstantSource.system()));

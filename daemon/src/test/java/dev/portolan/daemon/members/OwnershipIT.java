@@ -13,7 +13,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -363,7 +362,7 @@ class OwnershipIT {
                         (_, _, _, message) -> events.add(message)),
                 federation,
                 MemberWriteObserver.NONE,
-                CopyAdmission.NONE,
+                MembersRuntime.Extensions.NONE,
                 MembersOptions.DEMO,
                 new FederationUid("f"),
                 InstantSource.system());

@@ -14,7 +14,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -104,7 +103,7 @@ class SimulatedMembersIT {
                                                         + message)),
                         federation,
                         MemberWriteObserver.NONE,
-                        CopyAdmission.NONE,
+                        MembersRuntime.Extensions.NONE,
                         options,
                         new FederationUid("the-federation"),
                         InstantSource.system());

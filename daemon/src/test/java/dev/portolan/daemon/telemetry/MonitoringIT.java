@@ -75,7 +75,7 @@ class MonitoringIT {
                                 SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET),
                                 3,
                                 new PortolanConfig.Telemetry(
-                                        Optional.of(jaeger.collector()), LogFormat.TEXT)));
+                                        Optional.of(jaeger.collector()), LogFormat.TEXT, false)));
         prometheus =
                 LIFECYCLE.add(
                         "prometheus",

@@ -36,7 +36,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Expires alerts, and writes the plan of the {@link AlertPlanner} to the members' status. It has
@@ -54,8 +57,10 @@ public final class AlertController implements Reconciler<ResourceKey> {
     private final int maxMembersPercent;
     private final Instant leaderSince;
 
-    /** The fields of each member that the plan reads. Used only by {@link #observe}. */
-    private final Map<ResourceKey, List<Object>> memberFields = new HashMap<>();
+    // The members by their state, so that a run reads only those that an alert concerns.
+    private final Set<ResourceKey> readable = ConcurrentHashMap.newKeySet();
+    private final Set<ResourceKey> usable = ConcurrentHashMap.newKeySet();
+    private final Set<ResourceKey> withAlerts = ConcurrentHashMap.newKeySet();
 
     private AlertController(
             ResourceStore store, EventSink events, InstantSource clock, int maxMembersPercent) {
@@ -87,28 +92,38 @@ public final class AlertController implements Reconciler<ResourceKey> {
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
         ResourceKey key = event.object().key();
-        if (event.type() == WatchEvent.Type.DELETED) {
-            memberFields.remove(key);
-        } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
-            List<Object> fields =
-                    readMember(event.object())
-                            .map(member ->
-                                    List.<Object>of(
-                                            AlertPlanner.isUsable(member),
-                                            member.status().alerts()))
-                            .orElse(List.of());
-            if (fields.equals(memberFields.put(key, fields))) {
+        if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            Optional<MemberCluster> member =
+                    readMember(event.object()).filter(_ -> event.type() != WatchEvent.Type.DELETED);
+            boolean hasJoinedOrLeft = include(readable, key, member.isPresent());
+            boolean changesLimit =
+                    include(usable, key, member.filter(AlertPlanner::isUsable).isPresent());
+            var _ =
+                    include(
+                            withAlerts,
+                            key,
+                            member.filter(found -> !found.status().alerts().isEmpty()).isPresent());
+            if (!hasJoinedOrLeft
+                    && !changesLimit
+                    && !event.changes(object -> object.at("status", "alerts"))) {
                 return;
             }
         }
         enqueue.accept(ALL);
     }
 
+    /** Returns true if the set has changed. */
+    private static boolean include(Set<ResourceKey> set, ResourceKey key, boolean belongs) {
+        return belongs ? set.add(key) : set.remove(key);
+    }
+
     @Override
     public ReconcileResult reconcile(ResourceKey all) {
         Instant now = clock.instant();
         List<AlertPolicy> policies = new ArrayList<>();
-        for (StoredObject stored : list(ResourceType.ALERT_POLICIES)) {
+        for (StoredObject stored :
+                store.list(ResourceType.ALERT_POLICIES, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()) {
             policies.add(expire(stored, now));
         }
         if (!updateMembers(policies)) {
@@ -155,7 +170,16 @@ public final class AlertController implements Reconciler<ResourceKey> {
     private boolean updateMembers(List<AlertPolicy> policies) {
         Map<ClusterName, StoredObject> objects = new HashMap<>();
         List<MemberCluster> members = new ArrayList<>();
-        for (StoredObject stored : list(ResourceType.MEMBER_CLUSTERS)) {
+        Stream<ResourceKey> named =
+                policies.stream()
+                        .flatMap(policy -> policy.status().firing().stream())
+                        .map(alert -> MemberCluster.key(alert.member()));
+        for (StoredObject stored :
+                Stream.concat(named, withAlerts.stream())
+                        .distinct()
+                        .sorted()
+                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                        .toList()) {
             readMember(stored)
                     .ifPresent(member -> {
                         members.add(member);
@@ -163,7 +187,12 @@ public final class AlertController implements Reconciler<ResourceKey> {
                     });
         }
         ListMultimap<ClusterName, MemberAlert> plan =
-                AlertPlanner.plan(policies, members, maxMembersPercent);
+                AlertPlanner.plan(
+                        policies,
+                        members,
+                        new AlertPlanner.Limit(
+                                readable.size() * maxMembersPercent / 100,
+                                usable.size() * maxMembersPercent / 100));
         members.sort(
                 Comparator.comparing(member -> AlertPlanner.takesOut(plan.get(member.name()))));
         for (MemberCluster member : members) {
@@ -187,6 +216,9 @@ public final class AlertController implements Reconciler<ResourceKey> {
                 instanceof WriteOutcome.Written)) {
             return false;
         }
+        if (!after.isEmpty()) {
+            withAlerts.add(member.key()); // The next run may start before the watch reports this.
+        }
         before.stream()
                 .filter(old ->
                         after.stream().noneMatch(alert -> alert.policy().equals(old.policy())))
@@ -203,18 +235,26 @@ public final class AlertController implements Reconciler<ResourceKey> {
                                 member,
                                 EventSink.Severity.Warning,
                                 "Alert" + alert.state(),
-                                describe(alert)));
+                                describe(alert, member.key())));
         return true;
     }
 
-    private String describe(MemberAlert alert) {
+    private String describe(MemberAlert alert, ResourceKey member) {
+        String obstacle =
+                usable.contains(member)
+                        ? "alerts.maxMembersPercent lets alerts take out only "
+                                + maxMembersPercent
+                                + "% of the members"
+                        : "the member is lost or drained already";
         return alert.display()
                 + switch (alert.state()) {
                     case Enforced -> " fires; actions: " + alert.actions().display();
                     case Reported -> " fires; the mode Enforce would " + alert.actions().display();
                     case Limited ->
-                            " fires, but alerts.maxMembersPercent lets alerts take out only %d%% of the members; remaining actions: %s"
-                                    .formatted(maxMembersPercent, alert.effective().display());
+                            " fires, but "
+                                    + obstacle
+                                    + "; remaining actions: "
+                                    + alert.effective().display();
                 };
     }
 
@@ -230,10 +270,6 @@ public final class AlertController implements Reconciler<ResourceKey> {
 
     private Instant expiryOf(AlertPolicy.Firing entry, AlertPolicy policy) {
         return FiringAlerts.expiryOf(entry, policy.spec().lifetime(), leaderSince);
-    }
-
-    private List<StoredObject> list(ResourceType type) {
-        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
     }
 
     private static Optional<MemberCluster> readMember(StoredObject stored) {

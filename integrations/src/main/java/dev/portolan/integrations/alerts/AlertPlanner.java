@@ -24,6 +24,9 @@ import java.util.Set;
  * Pure.
  */
 final class AlertPlanner {
+    /** The numbers of members that alerts may take out: of all, and of the usable ones. */
+    record Limit(int all, int usable) {}
+
     private record Match(AlertPolicy policy, AlertPolicy.Firing alert, MemberCluster member) {
         AlertActions wanted() {
             return policy.spec().mode() == AlertPolicy.Mode.Enforce
@@ -53,11 +56,12 @@ final class AlertPlanner {
      * Returns {@code status.alerts} for each member.
      *
      * @param policies the policies in the order of their names, without expired alerts
+     * @param members at least those that the alerts name
      */
     static ListMultimap<ClusterName, MemberAlert> plan(
-            List<AlertPolicy> policies, List<MemberCluster> members, int maxMembersPercent) {
+            List<AlertPolicy> policies, List<MemberCluster> members, Limit limit) {
         List<Match> matches = matches(policies, Maps.uniqueIndex(members, MemberCluster::name));
-        Set<ClusterName> out = takenOut(matches, members, maxMembersPercent);
+        Set<ClusterName> out = takenOut(matches, limit);
         ListMultimap<ClusterName, MemberAlert> alerts = ArrayListMultimap.create();
         for (Match match : matches) {
             alerts.put(
@@ -84,9 +88,8 @@ final class AlertPlanner {
      * The share holds among all members, and among the usable ones. A quarantine is exempt from the
      * latter, or the loss of another member would send work back into it.
      */
-    private static Set<ClusterName> takenOut(
-            List<Match> matches, List<MemberCluster> members, int percent) {
-        long usableRoom = members.stream().filter(AlertPlanner::isUsable).count() * percent / 100;
+    private static Set<ClusterName> takenOut(List<Match> matches, Limit limit) {
+        int usableRoom = limit.usable();
         Set<ClusterName> out = new HashSet<>();
         for (Match match :
                 matches.stream()
@@ -98,10 +101,7 @@ final class AlertPlanner {
                     isUsable(member)
                             ? usableRoom > 0 || match.isEvicted()
                             : takesOut(member.status().alerts());
-            if (fits
-                    && out.size() < members.size() * percent / 100
-                    && out.add(member.name())
-                    && isUsable(member)) {
+            if (fits && out.size() < limit.all() && out.add(member.name()) && isUsable(member)) {
                 usableRoom--;
             }
         }

@@ -2,6 +2,7 @@ package dev.portolan.members.connect;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 
 import java.net.URI;
@@ -82,7 +83,9 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
             throw new IllegalArgumentException(
                     data.describe() + " needs both tls.crt and tls.key, or neither");
         }
-        if (token.isEmpty() && certificate.isEmpty()) {
+        if (token.isEmpty()
+                && certificate.isEmpty()
+                && !ExternalCredentials.isReference(data.secret())) {
             throw new IllegalArgumentException(
                     data.describe()
                             + " needs the key token, or tls.crt and tls.key, or kubeconfig");

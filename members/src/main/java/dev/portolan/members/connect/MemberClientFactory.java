@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.object.Base64Text;
+
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

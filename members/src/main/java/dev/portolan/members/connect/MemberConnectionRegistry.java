@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -20,6 +21,8 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +43,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     private final MemberClientFactory clients;
     private final Function<ClusterName, TunnelProxy> tunnels;
     private final MembersOptions options;
+    private final ExternalCredentials external;
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
     private final Map<ClusterName, StreamingClient> streamingClients = new ConcurrentHashMap<>();
 
@@ -50,7 +54,9 @@ public final class MemberConnectionRegistry implements AutoCloseable {
             ResourceStore store,
             MemberClientFactory clients,
             Function<ClusterName, TunnelProxy> tunnels,
+            ExternalCredentials external,
             MembersOptions options) {
+        this.external = external;
         this.tunnels = tunnels;
         this.store = store;
         this.clients = clients;
@@ -86,12 +92,43 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         KubeconfigInvalid
     }
 
-    /** Reconciles a member's connection with its MemberCluster and Secret in the local store. */
-    public synchronized void refresh(ClusterName member) {
-        Optional<StoredObject> stored = store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
-        if (stored.isPresent()) {
-            reopenIfChanged(member, stored.get().content());
-        } else if (entries.containsKey(member)) {
+    /**
+     * Reconciles a member's connection with its MemberCluster and Secret in the local store. It may
+     * wait for Vault, and must not run twice at once for one member.
+     *
+     * @return the delay after which credentials from Vault are due to be read again
+     */
+    public Optional<Duration> refresh(ClusterName name) {
+        StoredObject member =
+                store.get(MemberCluster.key(name), ReadConsistency.LOCAL).orElse(null);
+        if (member == null) {
+            remove(name);
+            return Optional.empty();
+        }
+        Optional<Document> secret =
+                secretKey(member.content())
+                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL))
+                        .map(StoredObject::content);
+        if (secret.filter(ExternalCredentials::isReference).isEmpty()) {
+            reopenIfChanged(name, member.content(), secret);
+            return Optional.empty();
+        }
+        try {
+            reopenIfChanged(
+                    name, member.content(), Optional.of(external.resolve(member, secret.get())));
+        } catch (IOException e) {
+            String message = String.valueOf(e.getMessage());
+            replaceIfChanged(
+                    name,
+                    new ConnectionFingerprint(message),
+                    fingerprint -> unusable(message, fingerprint));
+        }
+        return Optional.of(options.resyncInterval());
+    }
+
+    private synchronized void remove(ClusterName member) {
+        external.forget(member);
+        if (entries.containsKey(member)) {
             close(member, entries.remove(member));
             changes.publish(member);
         }
@@ -102,16 +139,22 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         return changes.add(listener);
     }
 
-    private void reopenIfChanged(ClusterName name, Document object) {
-        Optional<StoredObject> secret =
-                secretKey(object).flatMap(key -> store.get(key, ReadConsistency.LOCAL));
-        ConnectionFingerprint fingerprint =
-                ConnectionFingerprint.of(object, secret.map(StoredObject::content));
+    private void reopenIfChanged(ClusterName name, Document object, Optional<Document> secret) {
+        replaceIfChanged(
+                name,
+                ConnectionFingerprint.of(object, secret),
+                fingerprint -> open(name, object, secret, fingerprint));
+    }
+
+    private synchronized void replaceIfChanged(
+            ClusterName name,
+            ConnectionFingerprint fingerprint,
+            Function<ConnectionFingerprint, Entry> newEntry) {
         Entry existing = entries.get(name);
         if (existing == null || !existing.fingerprint().equals(fingerprint)) {
 
             close(name, existing);
-            entries.put(name, open(name, object, secret, fingerprint));
+            entries.put(name, newEntry.apply(fingerprint));
             changes.publish(name);
         }
     }
@@ -119,7 +162,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     private Entry open(
             ClusterName name,
             Document object,
-            Optional<StoredObject> secret,
+            Optional<Document> secret,
             ConnectionFingerprint fingerprint) {
         try {
             MemberCluster.Spec spec = MemberCluster.read(object).spec();
@@ -137,14 +180,14 @@ public final class MemberConnectionRegistry implements AutoCloseable {
                         fingerprint);
             }
             boolean pull = spec.mode() == ConnectionMode.Pull;
-            if (pull && !new SecretData(secret.get().content()).has(MemberToken.TOKEN_KEY)) {
+            if (pull && !new SecretData(secret.get()).has(MemberToken.TOKEN_KEY)) {
                 return new Unusable(
                         Reason.AwaitingAgent,
                         "the agent has not registered yet; if this lasts, read `kubectl -n"
                                 + " portolan-system logs deployment/portolan-agent` in the member",
                         fingerprint);
             }
-            return switch (MemberAccess.parse(spec, secret.get().content())) {
+            return switch (MemberAccess.parse(spec, secret.get())) {
                 case MemberAccess.Unusable(Reason reason, String message) ->
                         new Unusable(reason, message, fingerprint);
                 case MemberAccess.Usable(MemberAccess access) ->

@@ -1,6 +1,7 @@
 package dev.portolan.members.connect;
 
 import dev.portolan.model.net.TlsIdentity;
+import dev.portolan.model.object.Base64Text;
 
 import java.util.Optional;
 

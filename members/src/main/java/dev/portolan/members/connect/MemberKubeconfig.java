@@ -4,6 +4,7 @@ import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.MemberCredentials.BasicAuth;
 import dev.portolan.members.connect.MemberCredentials.ClientCertificate;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.Base64Text;
 
 import java.net.URI;
 import java.net.URISyntaxException;

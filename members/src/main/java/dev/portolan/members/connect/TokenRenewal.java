@@ -8,6 +8,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -105,6 +106,7 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
             member.spec()
                     .credentialsRef()
                     .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
+                    .filter(secret -> !ExternalCredentials.isReference(secret.content()))
                     .filter(this::isDue)
                     .ifPresent(secret -> renew(secret, connection));
             return true;

@@ -1,9 +1,9 @@
 package dev.portolan.members.gateway;
 
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.gateway.GatewayPeers;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.connect.Base64Text;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.resource.Json;
 
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.SecretData;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

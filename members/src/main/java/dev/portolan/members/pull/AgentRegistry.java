@@ -1,9 +1,9 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ReadConsistency;

@@ -1,7 +1,7 @@
 package dev.portolan.members.pull;
 
 import dev.portolan.members.connect.MemberToken;
-import dev.portolan.members.connect.SecretData;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;

@@ -5,6 +5,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.VirtualTimeDriver;
-import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;

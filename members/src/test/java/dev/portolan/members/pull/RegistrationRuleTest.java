@@ -2,7 +2,7 @@ package dev.portolan.members.pull;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.connect.SecretData;
+import dev.portolan.model.object.SecretData;
 
 import org.junit.jupiter.api.Test;
 

@@ -148,7 +148,10 @@ public record Autoscaler(
                 spec.path("maxReplicas").asInt(),
                 spec.path("metrics").isEmpty()
                         ? List.of(AutoscalerMetric.DEFAULT)
-                        : spec.path("metrics").valueStream().map(AutoscalerMetric::read).toList(),
+                        : spec.path("metrics")
+                                .valueStream()
+                                .map(metric -> AutoscalerMetric.read(metric, document))
+                                .toList(),
                 behavior.isObject()
                         ? Optional.of(
                                 new Behavior(

@@ -2,6 +2,8 @@ package dev.portolan.model.cluster;
 
 import dev.portolan.model.quantity.ResourceVector;
 
+import java.util.Optional;
+
 /**
  * One bucket of a member cluster's capacity histogram: nodes with similar allocatable and free
  * resources.
@@ -10,8 +12,19 @@ import dev.portolan.model.quantity.ResourceVector;
  * @param free the free resources of each node
  * @param count the number of nodes
  * @param pool the index of their pool in the member's {@code status.nodePools}
+ * @param numa present if the nodes align exclusive CPUs with their NUMA nodes
  */
-public record NodeShape(ResourceVector allocatable, ResourceVector free, int count, int pool) {
+public record NodeShape(
+        ResourceVector allocatable,
+        ResourceVector free,
+        int count,
+        int pool,
+        Optional<NumaTopology> numa) {
+    /** Creates a shape of nodes that align no CPUs. */
+    public NodeShape(ResourceVector allocatable, ResourceVector free, int count, int pool) {
+        this(allocatable, free, count, pool, Optional.empty());
+    }
+
     public NodeShape {
         // An all-zero vector is omitted from the JSON, so it arrives as null.
         allocatable = allocatable == null ? ResourceVector.ZERO : allocatable;

@@ -1,6 +1,7 @@
 package dev.portolan.model.net;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -73,9 +75,7 @@ public final class Pem {
 
     /** Parses the first unencrypted RSA, EC or Ed25519 key, in PKCS#1, SEC 1 or PKCS#8 format. */
     public static PrivateKey parsePrivateKey(String sourceName, String pem) {
-        var converter =
-                new JcaPEMKeyConverter()
-                        .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
+        var converter = keyConverter();
         try (var parser = new PEMParser(new StringReader(pem))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
                 if (block instanceof PEMKeyPair pair) {
@@ -89,6 +89,37 @@ public final class Pem {
             throw new PemException(sourceName + ": is not a readable PEM key", e);
         }
         throw new PemException(sourceName + ": has no private key in PEM without a passphrase");
+    }
+
+    /** Parses a public key in the X.509 format. */
+    public static PublicKey parsePublicKey(String sourceName, String pem) {
+        try (var parser = new PEMParser(new StringReader(pem))) {
+            if (parser.readObject() instanceof SubjectPublicKeyInfo key) {
+                return keyConverter().getPublicKey(key);
+            }
+        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+            throw new PemException(sourceName + ": is not a readable PEM key", e);
+        }
+        throw new PemException(sourceName + ": must begin with -----BEGIN PUBLIC KEY-----");
+    }
+
+    private static JcaPEMKeyConverter keyConverter() {
+        return new JcaPEMKeyConverter()
+                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
+    }
+
+    /** Returns the PEM text of a {@code caBundle} field, which is empty or holds certificates. */
+    public static String decodeBundle(String caBundle) {
+        String pem;
+        try {
+            pem = new String(Base64.getDecoder().decode(caBundle), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new PemException("caBundle: must be the base64 of a PEM file", e);
+        }
+        if (!pem.isEmpty()) {
+            var _ = parseCertificates("caBundle", pem);
+        }
+        return pem;
     }
 
     /** Returns trust managers that accept the authorities in a text, and no others. */

@@ -2,6 +2,8 @@ package dev.portolan.model.override;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.workload.ImageReference;
+
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -58,19 +60,13 @@ public record ImageOverride(
         int colon = tagged.lastIndexOf(':');
         boolean hasTag = colon > tagged.lastIndexOf('/');
         String name = hasTag ? tagged.substring(0, colon) : tagged;
-        String host = registryOf(name);
+        String host = ImageReference.registryOf(name);
         boolean keepsDigest = at >= 0 && tag.orElse("").isEmpty();
         String newHost = registry.orElse(host);
         return (newHost.isEmpty() ? "" : newHost + "/")
                 + repository.orElse(host.isEmpty() ? name : name.substring(host.length() + 1))
                 + suffix(":", tag.orElse(hasTag ? tagged.substring(colon + 1) : ""))
                 + suffix("@", digest.orElse(keepsDigest ? image.substring(at + 1) : ""));
-    }
-
-    /** As in container runtimes, the first component is a registry only if it looks like a host. */
-    private static String registryOf(String name) {
-        String first = name.substring(0, Math.max(0, name.indexOf('/')));
-        return first.contains(".") || first.contains(":") || first.equals("localhost") ? first : "";
     }
 
     private static String suffix(String separator, String part) {

@@ -1,12 +1,18 @@
 package dev.portolan.model.policy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+
 import dev.portolan.model.cel.CelBudget;
 import dev.portolan.model.cel.CelEnvironment;
 import dev.portolan.model.cel.CelException;
 import dev.portolan.model.cel.CelProgramCache;
+import dev.portolan.model.metrics.MetricQuery;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,9 +20,12 @@ import java.util.Optional;
  * A condition that a workload's copy must meet for its member to be healthy in a rollout.
  * Thread-safe.
  *
- * @param expression a boolean CEL expression over {@code object}, the copy with its status
+ * @param expression a boolean CEL expression over {@code object}, the copy with its status. With a
+ *     query, it is over {@code value}, that of each series
+ * @param query a PromQL expression, or empty
+ * @param server the PrometheusServer for the query; empty for the default
  */
-public record HealthGate(String name, String expression) {
+public record HealthGate(String name, String expression, String query, String server) {
     private static final int MAX_CHARACTERS = 500;
 
     /** The cost of one evaluation, which the leader pays for every member of the current wave. */
@@ -24,16 +33,20 @@ public record HealthGate(String name, String expression) {
 
     private static final int MAX_CACHED_CHARACTERS = 200_000;
     private static final String OBJECT = "object";
-    private static final CelEnvironment CEL = CelEnvironment.kubernetes().withVariable(OBJECT);
-    private static final CelProgramCache PROGRAMS = new CelProgramCache(CEL, MAX_CACHED_CHARACTERS);
+    private static final String VALUE = "value";
+    private static final CelProgramCache OBJECT_PROGRAMS = programsOver(OBJECT);
+    private static final CelProgramCache VALUE_PROGRAMS = programsOver(VALUE);
 
     public HealthGate {
+        if (query.isEmpty() && !server.isEmpty()) {
+            throw new IllegalArgumentException("server needs a query");
+        }
         if (expression.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException(
                     "expression may have at most " + MAX_CHARACTERS + " characters");
         }
         try {
-            String type = PROGRAMS.compile(expression).resultTypeName();
+            String type = programsFor(query).compile(expression).resultTypeName();
             if (!List.of("bool", "dyn").contains(type)) {
                 throw new IllegalArgumentException("expression must evaluate to bool, not " + type);
             }
@@ -42,16 +55,48 @@ public record HealthGate(String name, String expression) {
         }
     }
 
-    /** Returns the reason why the copy does not pass. An expression that fails does not pass. */
+    public boolean hasQuery() {
+        return !query.isEmpty();
+    }
+
+    /** Returns the query for the workload of a name. */
+    public MetricQuery queryFor(String workload) {
+        return new MetricQuery(
+                server, query.replace("$workload", workload), LabelSelector.EVERYTHING);
+    }
+
+    /** Returns the reason why the copy does not pass a gate without a query. */
     public Optional<String> objection(Document copy) {
+        return evaluate(Map.of(OBJECT, copy.node()), "");
+    }
+
+    /** Returns the reason why a value of the query does not pass. */
+    public Optional<String> objection(double value) {
+        return evaluate(
+                Map.of(VALUE, DoubleNode.valueOf(value)),
+                String.format(Locale.ROOT, " for the value %.3g", value));
+    }
+
+    /** An expression that fails does not pass. */
+    private Optional<String> evaluate(Map<String, JsonNode> variables, String detail) {
         try {
-            return PROGRAMS.compile(expression)
-                            .evaluateJson(Map.of(OBJECT, copy.node()), new CelBudget(MAX_UNITS))
+            return programsFor(query)
+                            .compile(expression)
+                            .evaluateJson(variables, new CelBudget(MAX_UNITS))
                             .booleanValue()
                     ? Optional.empty()
-                    : Optional.of("gate " + name + " is not true");
+                    : Optional.of("gate " + name + " is not true" + detail);
         } catch (CelException e) {
             return Optional.of("gate " + name + " cannot be evaluated: " + e.getMessage());
         }
+    }
+
+    private static CelProgramCache programsFor(String query) {
+        return query.isEmpty() ? OBJECT_PROGRAMS : VALUE_PROGRAMS;
+    }
+
+    private static CelProgramCache programsOver(String variable) {
+        return new CelProgramCache(
+                CelEnvironment.kubernetes().withVariable(variable), MAX_CACHED_CHARACTERS);
     }
 }

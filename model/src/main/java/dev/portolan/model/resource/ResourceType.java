@@ -97,6 +97,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType ROLLOUTS = new ResourceType(PORTOLAN_GROUP, "rollouts");
     public static final ResourceType ALERT_POLICIES =
             new ResourceType(PORTOLAN_GROUP, "alertpolicies");
+    public static final ResourceType PROMETHEUS_SERVERS =
+            new ResourceType(PORTOLAN_GROUP, "prometheusservers");
+    public static final ResourceType IMAGE_POLICIES =
+            new ResourceType(PORTOLAN_GROUP, "imagepolicies");
     public static final ResourceType ZONE_DELEGATIONS =
             new ResourceType(PORTOLAN_GROUP, "zonedelegations");
     public static final ResourceType GLOBAL_NAMES = new ResourceType(PORTOLAN_GROUP, "globalnames");

@@ -3,6 +3,7 @@ package dev.portolan.model.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.NodePool;
+import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.policy.Toleration;
 import dev.portolan.model.resource.Json;
@@ -21,13 +22,16 @@ import java.util.stream.Stream;
  *     {@code os.name}
  * @param affinityTerms the terms of the required node affinity, of which one must hold if there are
  *     any; an empty term matches no node
+ * @param exclusiveCpus the CPUs that each container pins on a node with the static CPU manager
  */
 public record NodeConstraints(
         List<NodeRequirement> selector,
         List<List<NodeRequirement>> affinityTerms,
-        List<Toleration> tolerations) {
+        List<Toleration> tolerations,
+        List<Integer> exclusiveCpus) {
     /** The constraints of a pod that runs on any untainted node. */
-    public static final NodeConstraints NONE = new NodeConstraints(List.of(), List.of(), List.of());
+    public static final NodeConstraints NONE =
+            new NodeConstraints(List.of(), List.of(), List.of(), List.of());
 
     private static final String REQUIRED_TERMS_POINTER =
             "/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
@@ -36,6 +40,7 @@ public record NodeConstraints(
         selector = List.copyOf(selector);
         affinityTerms = affinityTerms.stream().map(List::copyOf).toList();
         tolerations = List.copyOf(tolerations);
+        exclusiveCpus = List.copyOf(exclusiveCpus);
     }
 
     /**
@@ -69,7 +74,8 @@ public record NodeConstraints(
         return new NodeConstraints(
                 selector,
                 spec.at(REQUIRED_TERMS_POINTER).valueStream().map(NodeConstraints::term).toList(),
-                tolerations);
+                tolerations,
+                PodRequest.exclusiveCpus(spec));
     }
 
     private static List<NodeRequirement> term(JsonNode term) {
@@ -109,6 +115,12 @@ public record NodeConstraints(
                 && (affinityTerms.isEmpty()
                         || affinityTerms.stream()
                                 .anyMatch(term -> !term.isEmpty() && allMatch(term, pool)));
+    }
+
+    /** Returns true if the NUMA nodes of any of these nodes limit the pod. */
+    public boolean needsAlignmentOn(List<NodeShape> shapes) {
+        return !exclusiveCpus.isEmpty()
+                && shapes.stream().anyMatch(shape -> shape.numa().isPresent());
     }
 
     public boolean tolerates(Taint taint) {

@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
+import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.SizeLimit;
 
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +61,51 @@ public final class PodRequest {
                                 parseAmounts(
                                         "overhead", ObjectFields.stringMap(spec.path("overhead"))));
         return total.plus(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
+    }
+
+    /**
+     * Returns the CPUs that the static CPU manager would pin for each container: those of a
+     * Guaranteed pod that ask for whole CPUs. Containers reuse the CPUs of an init container, so
+     * with one that pins any, all count as one request.
+     */
+    static List<Integer> exclusiveCpus(JsonNode spec) {
+        checkSize(spec);
+        List<Integer> running = new ArrayList<>();
+        int initPeak = 0;
+        int sum = 0;
+        for (String list : List.of("initContainers", "containers")) {
+            for (JsonNode container : spec.path(list)) {
+                // The CPU manager leaves out a pod with pod-level resources.
+                if (!spec.path("resources").isEmpty() || !isGuaranteed(container)) {
+                    return List.of();
+                }
+                long millicores = requestOf(container).cpu().value();
+                if (millicores % 1000 != 0) {
+                    continue;
+                }
+                int cpus = (int) Math.min(millicores / 1000, Integer.MAX_VALUE / MAX_CONTAINERS);
+                if (list.equals("containers")
+                        || container.path("restartPolicy").asText().equals("Always")) {
+                    running.add(cpus);
+                    sum += cpus;
+                } else {
+                    initPeak = Math.max(initPeak, sum + cpus);
+                }
+            }
+        }
+        return initPeak > 0 ? List.of(Math.max(initPeak, sum)) : running;
+    }
+
+    private static boolean isGuaranteed(JsonNode container) {
+        JsonNode limits = container.path("resources").path("limits");
+        return Stream.of("cpu", "memory")
+                .allMatch(resource -> {
+                    BigDecimal limit = Quantity.parse(limits.path(resource).asText("0"));
+                    JsonNode request = container.path("resources").path("requests").path(resource);
+                    return limit.signum() > 0
+                            && (request.isMissingNode()
+                                    || Quantity.parse(request.asText("0")).compareTo(limit) == 0);
+                });
     }
 
     /**

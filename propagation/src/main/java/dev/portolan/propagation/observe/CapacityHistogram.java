@@ -15,7 +15,8 @@ import java.util.stream.Gatherers;
  * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal
  * allocatable and free capacity. Up to {@link #MAX_EXACT_SHAPES} shapes, the histogram is exact.
  * Beyond that, similar shapes of a pool are replaced by their mean, which preserves the totals
- * except for rounding and exceeds the limit by at most one shape per pool. Pure.
+ * except for rounding and exceeds the limit by at most one shape per pool. A mean has the NUMA
+ * nodes of its middle shape. Pure.
  */
 final class CapacityHistogram {
     static final int MAX_EXACT_SHAPES = 256;
@@ -41,7 +42,13 @@ final class CapacityHistogram {
         Map<Integer, List<NodeShape>> byPool = new TreeMap<>();
         counts.forEach((node, count) ->
                 byPool.computeIfAbsent(node.pool(), _ -> new ArrayList<>())
-                        .add(new NodeShape(node.allocatable(), node.free(), count, node.pool())));
+                        .add(
+                                new NodeShape(
+                                        node.allocatable(),
+                                        node.free(),
+                                        count,
+                                        node.pool(),
+                                        node.numa())));
         int shapesPerBucket = Math.ceilDiv(counts.size(), MAX_EXACT_SHAPES);
         return byPool.values().stream()
                 .flatMap(shapes ->
@@ -65,6 +72,7 @@ final class CapacityHistogram {
                 allocatable.dividedBy(count),
                 free.dividedBy(count),
                 count,
-                shapes.getFirst().pool());
+                shapes.getFirst().pool(),
+                shapes.get(shapes.size() / 2).numa());
     }
 }

@@ -6,6 +6,7 @@ import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.cluster.NumaTopology;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.ResourceVector;
@@ -50,6 +51,7 @@ final class InventoryCollector {
     private record Nodes(List<NodePool> pools, List<SchedulableNode> schedulable) {}
 
     private final Map<String, Load> loads = new HashMap<>();
+    private final Map<String, Optional<NumaTopology>> topologies = new HashMap<>();
 
     // Each part stays outdated until it has been computed without an error.
     private final Set<String> outdatedLoads = new HashSet<>();
@@ -63,6 +65,9 @@ final class InventoryCollector {
                         .equals(after.map(InventoryCollector::fieldsOf))) {
             nodes = null;
             outdatedLoads.add(key.name());
+        } else if (key.type().equals(NodeTopologies.TYPE)) {
+            topologies.remove(key.name());
+            inventory = null;
         } else if (key.type().equals(ResourceType.STORAGE_CLASSES)
                 || key.type().equals(STORAGE_CAPACITIES)) {
             inventory = null;
@@ -138,9 +143,18 @@ final class InventoryCollector {
             Load load = loads.get(node.name());
             ResourceVector free =
                     load == null ? node.allocatable() : node.allocatable().minus(load.used());
+            Optional<NumaTopology> numa =
+                    snapshot.find(ResourceKey.of(NodeTopologies.TYPE, node.name()))
+                            .flatMap(object ->
+                                    topologies.computeIfAbsent(
+                                            node.name(), _ -> NodeTopologies.read(object)));
             shapes.add(
                     new NodeShape(
-                            node.allocatable(), free.max(ResourceVector.ZERO), 1, node.pool()));
+                            node.allocatable(),
+                            free.max(ResourceVector.ZERO),
+                            1,
+                            node.pool(),
+                            numa));
         }
         return new MemberInventory(
                 version,

@@ -150,6 +150,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         }
         UNFILTERED_TYPES.forEach(type -> watch(type, Map.of(), SyncRequirement.REQUIRED));
         watch(InventoryCollector.STORAGE_CAPACITIES, Map.of(), SyncRequirement.OPTIONAL);
+        watch(NodeTopologies.TYPE, Map.of(), SyncRequirement.OPTIONAL);
         // Without this list, an apply would reset the replicas of every autoscaled workload.
         watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
         // Without these, the objects that they use or leave behind would be deleted.
@@ -289,6 +290,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || type.equals(InventoryCollector.STORAGE_CAPACITIES)
+                || type.equals(NodeTopologies.TYPE)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
                 || type.equals(ResourceType.AUTOSCALERS)
                 || type.equals(ResourceType.CONTROLLER_REVISIONS)

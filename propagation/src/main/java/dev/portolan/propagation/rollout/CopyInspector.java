@@ -231,6 +231,7 @@ final class CopyInspector {
             return shortfall(report, copy)
                     .or(() ->
                             gates.stream()
+                                    .filter(gate -> !gate.hasQuery())
                                     .flatMap(gate -> gate.objection(copy).stream())
                                     .findFirst())
                     .map(reason -> new Finding(Verdict.UNHEALTHY, reason))

@@ -24,7 +24,7 @@ final class MemberJudge {
             case BLOCKED -> member.enter(State.Blocked, seen.message(), now).withoutBaseline();
             case BROKEN -> member.enter(State.Failed, seen.message(), now);
             case OUTDATED -> notHealthy(member, seen, input);
-            case UNHEALTHY, HEALTHY -> withCurrentPods(member, seen, input);
+            case UNHEALTHY, UNMEASURED, HEALTHY -> withCurrentPods(member, seen, input);
         };
     }
 
@@ -51,8 +51,13 @@ final class MemberJudge {
                     "containers have restarted " + (restarts == 1 ? "once" : restarts + " times"),
                     input.now());
         }
-        if (seen.verdict() == MemberObservation.Verdict.HEALTHY) {
-            return member.enter(State.Healthy, "", input.now())
+        if (seen.verdict() != MemberObservation.Verdict.UNHEALTHY) {
+            // An outage of the monitoring says nothing about the version, so no deadline runs.
+            State state =
+                    seen.verdict() == MemberObservation.Verdict.HEALTHY
+                            ? State.Healthy
+                            : State.Blocked;
+            return member.enter(state, seen.message(), input.now())
                     .withBaseline(new Baseline(before, seen.replicas()));
         }
         return notHealthy(

@@ -21,13 +21,15 @@ record MemberObservation(
         int replicas) {
 
     enum Verdict {
-        /** This leader has not seen the member yet. */
+        /** This leader has not seen the member, or the first result of a gate's query, yet. */
         UNOBSERVED,
         /** The copy cannot make progress, for a reason that says nothing about the version. */
         BLOCKED,
         /** The copy, or its status, is not yet that of the version. */
         OUTDATED,
         UNHEALTHY,
+        /** The pods are healthy, but the query of a gate has no result. */
+        UNMEASURED,
         HEALTHY,
         /** The version's pods cannot start. */
         BROKEN
@@ -35,5 +37,9 @@ record MemberObservation(
 
     boolean isHealthyOn(int assigned) {
         return verdict == Verdict.HEALTHY && version == assigned;
+    }
+
+    MemberObservation withVerdict(Verdict newVerdict, String reason) {
+        return new MemberObservation(member, wave, version, newVerdict, reason, restarts, replicas);
     }
 }

@@ -7,6 +7,7 @@ import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.AlertActions;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceStore.Subscription;
@@ -53,7 +54,8 @@ public final class RolloutController implements Reconciler<ResourceKey> {
     /**
      * @param limitedStore the store under the storage quotas, for the snapshots of versions
      */
-    public RolloutController(LeaderContext leader, ResourceStore limitedStore) {
+    public RolloutController(
+            LeaderContext leader, ResourceStore limitedStore, MetricSource metrics) {
         this.leader = leader;
         writer = new RolloutWriter(leader.store(), limitedStore);
         var setAside = leader.newSkippedObjectReporter(LOG);
@@ -61,6 +63,7 @@ public final class RolloutController implements Reconciler<ResourceKey> {
                 new RolloutReconciler(
                         writer,
                         new CopyInspector(leader.federation()),
+                        new QueryGates(metrics),
                         leader.events(),
                         setAside,
                         now());

@@ -308,7 +308,13 @@ final class RolloutDecider {
     private Rollout.Status toStatus(Rollout.Status before) {
         drained.retainAll(input.members().keySet());
         if (phase != Phase.Failed) {
-            members().filter(this::isHealthy).forEach(member -> drained.remove(member.cluster()));
+            // Without traffic, the query of a gate may never get a value.
+            members()
+                    .filter(member ->
+                            isHealthy(member)
+                                    || input.observed(member.cluster()).verdict()
+                                            == MemberObservation.Verdict.UNMEASURED)
+                    .forEach(member -> drained.remove(member.cluster()));
         }
         Set<Integer> used =
                 Stream.concat(Stream.of(stable, target), members().map(MemberProgress::version))

@@ -49,6 +49,7 @@ final class RolloutReconciler {
 
     private final RolloutWriter writer;
     private final CopyInspector inspector;
+    private final QueryGates gates;
     private final EventSink events;
     private final SkippedObjectReporter setAside;
     private final Instant leaderSince;
@@ -57,11 +58,13 @@ final class RolloutReconciler {
     RolloutReconciler(
             RolloutWriter writer,
             CopyInspector inspector,
+            QueryGates gates,
             EventSink events,
             SkippedObjectReporter setAside,
             Instant leaderSince) {
         this.writer = writer;
         this.inspector = inspector;
+        this.gates = gates;
         this.events = events;
         this.setAside = setAside;
         this.leaderSince = leaderSince;
@@ -70,6 +73,7 @@ final class RolloutReconciler {
     /** Drops what is known of a workload that is no longer staged. */
     void forget(ResourceKey workload) {
         edits.forget(workload);
+        gates.forget(workload);
     }
 
     Result reconcile(StagedWorkload workload, RolloutRule rule, Pass pass) {
@@ -139,7 +143,11 @@ final class RolloutReconciler {
         }
         return new Result(
                 changed,
-                Stream.concat(step.wakeAt().stream(), settlesAt.stream())
+                Stream.of(
+                                step.wakeAt(),
+                                settlesAt,
+                                gates.wakeAt(workload.template().key(), pass.now()))
+                        .flatMap(Optional::stream)
                         .filter(pass.now()::isBefore)
                         .min(Comparator.naturalOrder()));
     }
@@ -152,13 +160,15 @@ final class RolloutReconciler {
             Edit edit,
             boolean mayStartWave,
             Pass pass) {
+        Map<ClusterName, MemberObservation> observations =
+                inspector.observe(workload, rule, status, pass.snapshot(), pass.views());
         return RolloutDecider.step(
                 status,
                 new RolloutInput(
                         rule,
                         requests,
                         edit,
-                        inspector.observe(workload, rule, status, pass.snapshot(), pass.views()),
+                        gates.judge(workload, rule, status, observations, pass.now()),
                         workload.shares(),
                         mayStartWave,
                         holdingAlert(workload, pass.snapshot()),

@@ -70,7 +70,6 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
 
     @Override
     public ReconcileResult reconcile(ClusterName member) {
-        connections.refresh(member);
-        return ReconcileResult.DONE;
+        return connections.refresh(member).map(ReconcileResult::after).orElse(ReconcileResult.DONE);
     }
 }

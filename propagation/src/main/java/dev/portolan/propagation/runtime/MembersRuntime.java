@@ -7,6 +7,7 @@ import dev.portolan.controller.Listeners;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.ExternalCredentials;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
@@ -18,11 +19,13 @@ import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.members.view.MemberLink;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ExternalSecretSource;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -79,6 +82,13 @@ public final class MembersRuntime implements AutoCloseable {
     /** Writes to the store that run at once, and so share an fsync. */
     private static final Concurrency STORE_WRITERS = Concurrency.shared(8);
 
+    /** The ports that other modules implement. */
+    public record Extensions(
+            CopyAdmission admission, MetricSource metrics, ExternalSecretSource secrets) {
+        public static final Extensions NONE =
+                new Extensions(CopyAdmission.NONE, MetricSource.NONE, ExternalSecretSource.NONE);
+    }
+
     private final ResourceStore store;
     private final Leadership leadership;
     private final EventSink events;
@@ -103,7 +113,7 @@ public final class MembersRuntime implements AutoCloseable {
             ControllerRuntime.Ports ports,
             ResourceStore limitedStore,
             MemberWriteObserver writes,
-            CopyAdmission admission,
+            Extensions extensions,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
@@ -115,14 +125,20 @@ public final class MembersRuntime implements AutoCloseable {
         this.clock = clock;
         clients = new MemberClientFactory(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
-        connections = new MemberConnectionRegistry(store, clients, tunnels::proxyFor, options);
+        connections =
+                new MemberConnectionRegistry(
+                        store,
+                        clients,
+                        tunnels::proxyFor,
+                        new ExternalCredentials(extensions.secrets(), events),
+                        options);
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections, deletions));
         connecting = ControllerRuntime.start(ports.onEveryNode(), List.of(connector));
         controllers =
-                ControllerRuntime.start(ports, leaderControllers(limitedStore, writes, admission));
+                ControllerRuntime.start(ports, leaderControllers(limitedStore, writes, extensions));
     }
 
     /**
@@ -134,16 +150,16 @@ public final class MembersRuntime implements AutoCloseable {
             ControllerRuntime.Ports ports,
             ResourceStore limitedStore,
             MemberWriteObserver writes,
-            CopyAdmission admission,
+            Extensions extensions,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
         return new MembersRuntime(
-                ports, limitedStore, writes, admission, options, federation, clock);
+                ports, limitedStore, writes, extensions, options, federation, clock);
     }
 
     private List<Controller<?>> leaderControllers(
-            ResourceStore limitedStore, MemberWriteObserver writes, CopyAdmission admission) {
+            ResourceStore limitedStore, MemberWriteObserver writes, Extensions extensions) {
         var applies = new Listeners<ClusterName>();
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed(), deletions),
@@ -175,7 +191,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 () -> leadership.leaderTerm().filter(term::equals),
                                                 writes,
                                                 applies::publish),
-                                        admission,
+                                        extensions.admission(),
                                         sessions.verifications::add)),
                 ofMembers("apply-summary", _ -> new ApplySummary(applies))
                         .withBatchDelay(ApplySummary.PERIOD),
@@ -202,7 +218,9 @@ public final class MembersRuntime implements AutoCloseable {
                 Controller.of(
                         "rollouts",
                         Concurrency.PER_NAMESPACE,
-                        term -> new RolloutController(contextOf(term), limitedStore)));
+                        term ->
+                                new RolloutController(
+                                        contextOf(term), limitedStore, extensions.metrics())));
     }
 
     private Controller<ResourceKey> disruptionBudgets(MemberWriteObserver writes) {

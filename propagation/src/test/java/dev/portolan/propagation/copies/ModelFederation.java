@@ -22,6 +22,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -140,7 +141,7 @@ final class ModelFederation implements CopyWriter {
                                 counted(
                                         "rollouts",
                                         key -> key,
-                                        new RolloutController(leader, store))));
+                                        new RolloutController(leader, store, MetricSource.NONE))));
     }
 
     private <K> Controller<K> counted(

@@ -54,6 +54,33 @@ class InventoryCollectorTest {
         assertThat(inventory.foreign().pods()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'attributes': [{'name': 'topologyManagerPolicy', 'value': 'restricted'}]  | 3  | freeCpus=[0, 3], podScope=false, spanAbove=4
+                    'topologyPolicies': ['SingleNUMANodePodLevel']                            | 3  | freeCpus=[0, 3], podScope=true, spanAbove=0
+                    'attributes': [{'name': 'topologyManagerPolicy', 'value': 'best-effort'}] | 3  | numa=Optional.empty
+                    'topologyPolicies': ['SingleNUMANodeContainerLevel']                      | 0  | numa=Optional.empty
+                    'topologyPolicies': ['Restricted']                                        | -1 | Quarantined[reason=NodeResourceTopology n1
+                    """)
+    void readsTheFreeCpusOfNumaNodes(String policy, int cpus, String expected) {
+        putNode("n1", "8");
+        String zone =
+                "{'name': 'node-%d', 'type': 'Node', 'resources': [{'name': 'cpu', 'capacity': 4,"
+                    + " 'allocatable': %d, 'available': '%2$d'}]}";
+        put(
+                NodeTopologies.TYPE,
+                json(
+                        "{'metadata': {'name': 'n1'}, %s, 'zones': [%s, %s]}"
+                                .formatted(
+                                        policy, zone.formatted(10, cpus), zone.formatted(2, 0))));
+
+        assertThat(collect().toString()).contains(expected);
+    }
+
     @Test
     void terminatedAndUnboundPodsUseNoCapacity() {
         putNode("n1", "4");

@@ -11,6 +11,7 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -129,16 +131,7 @@ class RolloutReconcilerTest {
                 "{'metadata': {'namespace': 'shop', 'name': 'www'}, 'spec': {'hostname':"
                         + " 'shop.example.org', 'route': {'kind': 'Ingress', 'name': 'www'}}}");
         federation.place("web", 2, SETTINGS + ", {'plural': 'services', 'name': 'web'}");
-        var leader =
-                new LeaderContext(
-                        federation.store,
-                        (_, _, _, _) -> {},
-                        new FederationFeed(),
-                        new MemberStatusCache(),
-                        new MemberStatusCache(),
-                        new FederationUid("ours"),
-                        MembersOptions.DEFAULTS,
-                        () -> Instant.EPOCH);
+        var leader = newContext();
         leader.views()
                 .put(
                         TestMemberViews.withService(canary, route)
@@ -497,5 +490,49 @@ class RolloutReconcilerTest {
         assertThat(federation.colours()).containsOnly("blue");
         assertThat(federation.status("api").phase()).isEqualTo(Rollout.Phase.RolledBack);
         assertThat(federation.status("api").message()).contains("web", "same order");
+    }
+
+    @Test
+    void theStartAndEndOfAnAlertWakeTheWorkloadsInItsMember() {
+        LeaderContext leader = newContext();
+        var driver =
+                new VirtualTimeDriver(
+                        federation.store,
+                        new Term(1),
+                        leader.events(),
+                        List.of(
+                                FederationFeed.controller(
+                                        _ -> leader.feed(), new KeptDeletions())));
+        driver.advance(Duration.ofSeconds(1));
+        List<ResourceKey> woken = new ArrayList<>();
+        new RolloutController(leader, federation.store, MetricSource.NONE).subscribe(woken::add);
+
+        for (String alerts :
+                List.of(
+                        "{'policy': 'p', 'name': 'Errors', 'state': 'Enforced', 'actions':"
+                            + " {'holdRollouts': true}}",
+                        "")) {
+            woken.clear();
+            federation.put(
+                    ResourceType.MEMBER_CLUSTERS,
+                    "{'metadata': {'name': 'a'}, 'spec': {'endpoint': 'https://a'}, 'status':"
+                        + " {'alerts': ["
+                            + alerts
+                            + "]}}");
+            driver.advance(Duration.ofSeconds(1));
+            assertThat(woken).map(ResourceKey::name).contains("web");
+        }
+    }
+
+    private LeaderContext newContext() {
+        return new LeaderContext(
+                federation.store,
+                (_, _, _, _) -> {},
+                new FederationFeed(),
+                new MemberStatusCache(),
+                new MemberStatusCache(),
+                new FederationUid("ours"),
+                MembersOptions.DEFAULTS,
+                () -> Instant.EPOCH);
     }
 }

@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -52,6 +53,7 @@ final class StagedFederation implements AutoCloseable {
     /** The workloads whose pods are not available. */
     final Set<String> unavailable = new HashSet<>();
 
+    MetricSource metrics = MetricSource.NONE;
     final List<String> eventReasons = new ArrayList<>();
 
     final InMemoryStore store = new InMemoryStore();
@@ -77,6 +79,8 @@ final class StagedFederation implements AutoCloseable {
         return new RolloutReconciler(
                 new RolloutWriter(store, store),
                 new CopyInspector(FEDERATION),
+                new QueryGates(
+                        (query, namespace, member) -> metrics.query(query, namespace, member)),
                 events,
                 new SkippedObjectReporter(events, (_, _) -> {}),
                 now);

@@ -1,6 +1,7 @@
 package dev.portolan.replication.view;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.volume.ClaimFinder;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;

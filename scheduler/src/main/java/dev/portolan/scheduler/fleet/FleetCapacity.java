@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -36,6 +38,14 @@ final class FleetCapacity {
     private final int[] firstShape;
 
     private final int[] nodeCounts;
+    private final NodeConstraints constraints;
+
+    /**
+     * The pods for which each node of a shape has aligned CPUs, by the index of the shapes that
+     * limit them.
+     */
+    private final NavigableMap<Integer, Integer> alignedPods = new TreeMap<>();
+
     private final double[][] freePerNode;
     private final double[][] free;
     private final double[][] offered;
@@ -53,6 +63,7 @@ final class FleetCapacity {
             List<MemberCluster> members, List<MemberNodes> nodes, NodeConstraints constraints) {
         this.members = members;
         this.nodes = nodes;
+        this.constraints = constraints;
         TreeSet<String> extended = new TreeSet<>();
         firstShape = new int[members.size() + 1];
         for (int c = 0; c < members.size(); c++) {
@@ -73,7 +84,11 @@ final class FleetCapacity {
         for (int c = 0; c < members.size(); c++) {
             MemberNodes all = nodes.get(c);
             for (int s = firstShape[c]; s < firstShape[c + 1]; s++) {
-                nodeCounts[s] = eligible.get(c).get(s - firstShape[c]).count();
+                NodeShape shape = eligible.get(c).get(s - firstShape[c]);
+                nodeCounts[s] = shape.count();
+                if (shape.numa().isPresent() && !constraints.exclusiveCpus().isEmpty()) {
+                    alignedPods.put(s, shape.numa().get().fitCount(constraints.exclusiveCpus()));
+                }
             }
             ResourceVector usable =
                     eligible.get(c).size() == all.shapes().size()
@@ -99,6 +114,10 @@ final class FleetCapacity {
                 : nodes.shapes().stream()
                         .filter(shape -> constraints.allows(nodes.poolOf(shape)))
                         .toList();
+    }
+
+    NodeConstraints constraints() {
+        return constraints;
     }
 
     MemberCluster member(int cluster) {
@@ -191,6 +210,7 @@ final class FleetCapacity {
                 podsPerNode[s] = Math.min(podsPerNode[s], nextFree[s] / perPod);
             }
         }
+        alignedPods.forEach((s, pods) -> podsPerNode[s] = Math.min(podsPerNode[s], pods));
         long[] fits = new long[firstShape.length - 1];
         for (int c = 0; c < fits.length; c++) {
             long sum = 0;
@@ -200,6 +220,19 @@ final class FleetCapacity {
             fits[c] = sum;
         }
         return fits;
+    }
+
+    /**
+     * Returns how many fewer pods get aligned CPUs in a cluster if other workloads' pending pods
+     * pin all that they request.
+     */
+    long alignedPodsDisplacedBy(ResourceVector pending, int cluster, ResourceVector pod) {
+
+        long aligned =
+                alignedPods.subMap(firstShape[cluster], firstShape[cluster + 1]).entrySet().stream()
+                        .mapToLong(shape -> (long) nodeCounts[shape.getKey()] * shape.getValue())
+                        .sum();
+        return Math.min(aligned, pending.cpu().value() / Math.max(1, pod.cpu().value()));
     }
 
     /**
@@ -214,6 +247,9 @@ final class FleetCapacity {
         double cpu = pending.cpu().value() / pods;
         double memory = pending.memory().value() / pods;
         double fitInGaps = 0;
+        if (constraints.needsAlignmentOn(shapes(cluster))) {
+            return 0; // See alignedPodsDisplacedBy.
+        }
         for (int s = firstShape[cluster]; s < firstShape[cluster + 1]; s++) {
             double ownPodsPerNode = Double.POSITIVE_INFINITY;
             for (int i = 0; i < requested.length; i++) {

@@ -15,13 +15,24 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
     static final OwnResources NONE = new OwnResources(ResourceVector.ZERO, ResourceVector.ZERO);
 
     /** Returns the resources by fleet index, including those that preemption would free. */
-    static Map<Integer, OwnResources> byCluster(FleetIndex fleet, PlacementRequest request) {
+    static Map<Integer, OwnResources> byCluster(
+            FleetIndex fleet, PlacementRequest request, MemberDemands demands) {
         Map<Integer, OwnResources> byCluster = new HashMap<>();
         BiConsumer<ClusterName, OwnResources> add =
                 (cluster, own) -> byCluster.merge(fleet.indexOf(cluster), own, OwnResources::plus);
         request.current().ifPresent(placement -> collect(placement, add));
         request.freedByPreemption()
-                .forEach((cluster, freed) -> add.accept(cluster, new OwnResources(freed, freed)));
+                .forEach((cluster, freed) -> {
+                    int index = fleet.indexOf(cluster);
+                    // The victims' NUMA nodes are unknown, so evicting them may free no aligned
+                    // CPUs.
+                    if (index >= 0
+                            && !demands.on(index)
+                                    .nodeConstraints()
+                                    .needsAlignmentOn(fleet.member(index).status().nodeShapes())) {
+                        add.accept(cluster, new OwnResources(freed, freed));
+                    }
+                });
         byCluster.remove(-1);
         return byCluster;
     }

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.fleet;
 
+import com.google.common.base.Joiner;
+
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.quantity.ResourceVector;
@@ -7,6 +9,7 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.WorkloadFit.ScarcestResource;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -79,6 +82,15 @@ final class PodFit {
             return;
         }
         long[] onNodes = capacity.podsFittingOnNodes(requested, amounts);
+        for (int c = 0;
+                c < onNodes.length && !capacity.constraints().exclusiveCpus().isEmpty();
+                c++) {
+            onNodes[c] =
+                    Math.max(
+                            0,
+                            onNodes[c]
+                                    - capacity.alignedPodsDisplacedBy(pendingOfOthers(c), c, pod));
+        }
         ownResources.forEach((c, ownOnCluster) -> {
             if (!ownOnCluster.used().equals(ResourceVector.ZERO)) {
                 onNodes[c] += ownOnCluster.used().fitCount(pod);
@@ -243,6 +255,22 @@ final class PodFit {
                     + " has "
                     + formatAmount(total, scarce)
                     + " free after reservations";
+        }
+        List<NodeShape> withRoom =
+                capacity.shapes(cluster).stream()
+                        .filter(shape -> shape.free().covers(pod))
+                        .toList();
+        if (capacity.constraints().needsAlignmentOn(withRoom)) {
+            return "a pod needs %s exclusive CPUs that are aligned with a NUMA node, but before reservations the NUMA nodes of %s have %s free"
+                    .formatted(
+                            Joiner.on(" + ").join(capacity.constraints().exclusiveCpus()),
+                            name,
+                            MessageText.list(
+                                    withRoom.stream()
+                                            .flatMap(shape -> shape.numa().stream())
+                                            .flatMap(numa -> numa.freeCpus().stream())
+                                            .sorted(Comparator.reverseOrder())
+                                            .toList()));
         }
         ResourceVector largest = ResourceVector.ZERO;
         for (NodeShape shape : capacity.shapes(cluster)) {

@@ -44,7 +44,7 @@ public final class WorkloadFit {
             MemberDemands demands) {
         ResourceVector pod = request.workload().request();
         NodeConstraints constraints = request.workload().nodeConstraints();
-        Map<Integer, OwnResources> own = OwnResources.byCluster(fleet, request);
+        Map<Integer, OwnResources> own = OwnResources.byCluster(fleet, request, demands);
         var existing = new PodFit(fleet.capacity(constraints), claims, pod, own);
         this.fleet = fleet;
         this.common =

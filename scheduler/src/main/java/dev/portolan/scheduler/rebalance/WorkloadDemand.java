@@ -117,14 +117,16 @@ public final class WorkloadDemand {
     private static int podsOnEmptyNodes(SchedulingContext context, int cluster) {
         MemberCluster.Status status = context.member(cluster).status();
         List<NodeShape> eligible = context.fit().eligibleShapes(cluster);
-        if (!status.nodePools().isEmpty()
-                && !eligible.equals(
-                        status.nodeShapes().stream()
-                                .filter(shape -> status.poolOf(shape).taints().isEmpty())
-                                .toList())) {
-            // The pod's eligible nodes differ from the cluster's untainted ones. The search knows
-            // only a cluster's total and cannot free particular nodes, so count only the pods that
-            // fit now.
+        boolean usesSomeNodes =
+                !status.nodePools().isEmpty()
+                        && !eligible.equals(
+                                status.nodeShapes().stream()
+                                        .filter(shape -> status.poolOf(shape).taints().isEmpty())
+                                        .toList());
+        if (usesSomeNodes
+                || context.demands().on(cluster).nodeConstraints().needsAlignmentOn(eligible)) {
+            // The search knows only a cluster's total and cannot free particular nodes or CPUs, so
+            // count only the pods that fit now.
             return Math.min(
                     context.fit().maxPodsOnExistingNodes(cluster),
                     context.request().workload().replicas());

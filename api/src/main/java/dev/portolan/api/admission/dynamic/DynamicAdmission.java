@@ -31,14 +31,25 @@ import java.util.function.UnaryOperator;
 public final class DynamicAdmission {
     private final AdmissionContext context;
     private final AdmissionObserver observer;
+    private final AdmissionPlugin plugin;
     private final WebhookDispatcher webhooks;
     private final CompiledObjects<AdmissionPolicy> policies;
     private final CompiledObjects<PolicyBinding> bindings;
     private final CompiledObjects<List<Webhook>> mutating;
     private final CompiledObjects<List<Webhook>> validating;
 
+    /** Creates an admission without metrics and plugin. */
+    public DynamicAdmission(ResourceStore store, KindLookup kinds) {
+        this(store, kinds, AdmissionObserver.NONE, AdmissionPlugin.NONE);
+    }
+
     /** Creates the admission for a store. {@code kinds} resolves the kinds of parameters. */
-    public DynamicAdmission(ResourceStore store, KindLookup kinds, AdmissionObserver observer) {
+    public DynamicAdmission(
+            ResourceStore store,
+            KindLookup kinds,
+            AdmissionObserver observer,
+            AdmissionPlugin plugin) {
+        this.plugin = plugin;
         this.context = new AdmissionContext(store, kinds, RbacAuthorizer.backedBy(store));
         this.observer = observer;
         this.webhooks = new WebhookDispatcher(context, observer);
@@ -55,18 +66,25 @@ public final class DynamicAdmission {
     }
 
     /**
-     * Calls the mutating webhooks.
+     * Calls the mutating webhooks, and then the plugin.
      *
      * @param restoreDefaults checks a patched object, and returns its served form
-     * @return the changed object, or empty if no webhook changed it
+     * @return the changed object, or empty if none changed it
      * @throws ApiException if the request is denied
      */
     public Optional<JsonNode> mutate(
             AdmissionRequest request, UnaryOperator<ObjectNode> restoreDefaults) {
-        List<List<Webhook>> configured = isExempt(request) ? List.of() : mutating.current();
-        return configured.isEmpty()
-                ? Optional.empty()
-                : webhooks.mutate(flatten(configured), request, restoreDefaults);
+        if (isExempt(request)) {
+            return Optional.empty();
+        }
+        List<List<Webhook>> configured = mutating.current();
+        Optional<JsonNode> patched =
+                configured.isEmpty()
+                        ? Optional.empty()
+                        : webhooks.mutate(flatten(configured), request, restoreDefaults);
+        return plugin.admit(patched.map(request::withObject).orElse(request))
+                .<JsonNode>map(restoreDefaults)
+                .or(() -> patched);
     }
 
     /**
@@ -91,6 +109,10 @@ public final class DynamicAdmission {
         if (!configured.isEmpty()) {
             webhooks.validate(flatten(configured), request);
         }
+    }
+
+    public AdmissionPlugin plugin() {
+        return plugin;
     }
 
     public KindLookup kinds() {

@@ -51,7 +51,7 @@ public record AdmissionContext(ResourceStore store, KindLookup kinds, RbacAuthor
                 namespace(request.key().namespace()));
     }
 
-    Map<String, String> labelsOf(Namespace namespace) {
+    public Map<String, String> labelsOf(Namespace namespace) {
         return namespace(namespace).content().labels();
     }
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.admission.match.MatchedRequest;
+import dev.portolan.api.protocol.OutboundHttp;
 import dev.portolan.api.protocol.ResponseJson;
-import dev.portolan.api.protocol.WebhookHttp;
 
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class WebhookCall implements AutoCloseable {
     WebhookCall(Webhook webhook, MatchedRequest request) {
         this.webhook = webhook;
         this.exchange =
-                WebhookHttp.post(
+                OutboundHttp.postReview(
                         webhook.url(), webhook.caBundle(), webhook.timeout(), review(request));
         this.result =
                 exchange.copy()

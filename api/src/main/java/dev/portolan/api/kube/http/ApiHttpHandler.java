@@ -165,12 +165,13 @@ public final class ApiHttpHandler implements AutoCloseable {
                         body,
                         caller);
         audit.recordRequestBody(apiRequest);
-        return tracer.traceRequest(
-                apiRequest,
-                request.headers(),
+        return AuditAnnotations.sendTo(
+                audit::addAnnotation,
                 () ->
-                        AuditAnnotations.sendTo(
-                                audit::addAnnotation, () -> api.handle(apiRequest, impersonated)));
+                        tracer.traceRequest(
+                                apiRequest,
+                                request.headers(),
+                                () -> api.handle(apiRequest, impersonated)));
     }
 
     private static String header(HttpServerRequest request, CharSequence name) {

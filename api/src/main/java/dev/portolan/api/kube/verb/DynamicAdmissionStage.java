@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 
+import dev.portolan.api.admission.dynamic.AdmissionPlugin;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.admission.match.AdmissionContext;
 import dev.portolan.api.admission.match.AdmissionRequest;
@@ -80,6 +81,10 @@ public final class DynamicAdmissionStage {
 
     KindLookup kinds() {
         return admission.kinds();
+    }
+
+    AdmissionPlugin plugin() {
+        return admission.plugin();
     }
 
     boolean validatesAnything() {

@@ -103,6 +103,7 @@ final class OverriddenCopyCheck implements CopyAdmission {
     }
 
     private void validate(UserIdentity user, ServedKind kind, Document template, Document copy) {
+        dynamic.plugin().validateCopy(template, copy);
         if (dynamic.validatesAnything()) {
             dynamic.validate(
                     dryRunCreate(user, kind, copy),

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.access.WriteAuthorizer;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
-import dev.portolan.api.admission.match.AdmissionObserver;
 import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
@@ -116,7 +115,7 @@ public final class VerbDispatcher {
         this(
                 store,
                 admissionChecks,
-                new DynamicAdmission(store, KindRegistry.federation(), AdmissionObserver.NONE),
+                new DynamicAdmission(store, KindRegistry.federation()),
                 TranslationAdmission.NONE,
                 collectsGarbage,
                 clock,

@@ -42,13 +42,7 @@ spec:
                   type: string
                   pattern: "^https?://[^/]+/?$"
                   description: The URL of the cluster's API server, such as https://10.0.0.1:6443. Optional if the Secret has a kubeconfig.
-                credentialsRef:
-                  type: object
-                  description: "The Secret with the credentials: either kubeconfig alone, or ca.crt together with token or with tls.crt and tls.key."
-                  required: [namespace, name]
-                  properties:
-                    namespace: {type: string, description: The Secret's namespace.}
-                    name: {type: string, description: The Secret's name.}
+                credentialsRef: {$ref: dev.portolan.SecretReference, description: "The Secret with the credentials: either kubeconfig alone, or ca.crt together with token or with tls.crt and tls.key. With the key vault-path, Vault supplies them."}
                 provider: {type: string, description: "The infrastructure provider, such as aws. Spread rules and selectors use it."}
                 region: {type: string, description: "The region, such as eu-central-1. Spread rules and selectors use it."}
                 costPerCoreHour: {type: number, format: double, minimum: 0, description: "The price of one core for one hour, in the same currency for all members. Policies can score clusters by it."}
@@ -196,6 +190,13 @@ spec:
                       free: {$ref: dev.portolan.Resources, description: The free resources of each node.}
                       count: {type: integer, format: int32, minimum: 1, description: The number of nodes.}
                       pool: {type: integer, format: int32, minimum: 0, description: The index of the nodes' pool in nodePools.}
+                      numa:
+                        type: object
+                        description: Present if a NodeResourceTopology says that the kubelet rejects pods whose exclusive CPUs it cannot align.
+                        properties:
+                          freeCpus: {type: array, items: {type: integer, format: int32}, description: The CPUs of each NUMA node that no container has pinned.}
+                          podScope: {type: boolean, description: Whether all containers of a pod must share a NUMA node.}
+                          spanAbove: {type: integer, format: int32, description: "Under the policy restricted, the number of CPUs above which a request may span NUMA nodes."}
                 nodePools:
                   type: array
                   description: The labels and taints of the cluster's nodes, in at most 32 groups.

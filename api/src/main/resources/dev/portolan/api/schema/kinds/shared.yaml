@@ -72,13 +72,22 @@ dev.portolan.ClusterAffinity:
       type: array
       description: "CEL conditions that must all be true. The variable cluster has name, labels, provider, region, zones, taints, version and allocatable (cpu, memory, pods, extended). Example: cluster.labels['tier'] == 'gold' && cluster.allocatable.cpu > 64.0"
       items: {type: string}
+dev.portolan.SecretReference:
+  type: object
+  description: A Secret in the control cluster.
+  required: [namespace, name]
+  properties:
+    namespace: {type: string, description: The Secret's namespace.}
+    name: {type: string, description: The Secret's name.}
 dev.portolan.HealthGate:
   type: object
   description: A condition that a workload's copy must meet in a rollout.
   required: [name, expression]
   properties:
     name: {type: string, maxLength: 63, description: The name under which messages refer to the gate.}
-    expression: {type: string, description: "A boolean CEL expression. The variable object is the member's copy, with its status."}
+    expression: {type: string, description: "A boolean CEL expression. The variable object is the member's copy, with its status. With a query, the only variable is value, and each series must pass."}
+    query: {type: string, description: "A PromQL expression. It sees the series of the workload's namespace in one member, and $workload stands for the workload's name."}
+    server: {type: string, maxLength: 253, description: The PrometheusServer for the query. Defaults to the one named default.}
 dev.portolan.ClusterReplicas:
   type: object
   required: [cluster]

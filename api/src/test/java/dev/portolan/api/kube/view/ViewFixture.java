@@ -7,7 +7,6 @@ import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
-import dev.portolan.api.admission.match.AdmissionObserver;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditPolicy;
 import dev.portolan.api.flow.FlowControl;
@@ -85,8 +84,7 @@ final class ViewFixture implements AutoCloseable {
                         store,
                         members.ports(),
                         _ -> true,
-                        new DynamicAdmission(
-                                store, KindRegistry.federation(), AdmissionObserver.NONE),
+                        new DynamicAdmission(store, KindRegistry.federation()),
                         _ -> new PlacementPreview.NotSelected("no policy"),
                         clock,
                         random);

@@ -40,8 +40,8 @@ final class Autoscalers {
         for (SourceField metric : source.get("spec", "metrics").items()) {
             if (Set.of("Pods", "Object", "External").contains(metric.get("type").text())) {
                 metric.lost(
-                        "Portolan reads only CPU and memory, and never scales down while this"
-                                + " metric is listed");
+                        "Portolan reads this metric from a PrometheusServer, not from the members'"
+                                + " adapters, and never scales down while it is missing there");
             }
         }
         ObjectNode autoscaler = ExportedObjects.counterpart(source, VERSION, KIND);

@@ -3,6 +3,7 @@ package dev.portolan.control.engines;
 import dev.portolan.control.engines.etcd.EtcdNodeOptions;
 import dev.portolan.control.engines.etcd.EtcdOptions;
 import dev.portolan.control.raft.peer.CredentialSource;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.state.RetentionLimits;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -57,7 +58,7 @@ public record ControlOptions(
         boolean join,
         LogEngine engine,
         List<NodeAddress> routes,
-        Optional<Path> keyFile,
+        Optional<KeyFile> keyFile,
         Optional<EtcdOptions> etcd,
         Optional<String> federationId)
         implements ControlOptionsBuilder.With {
@@ -112,7 +113,7 @@ public record ControlOptions(
         return withFederationId(Optional.of(id));
     }
 
-    public ControlOptions withKeyFile(Path file) {
+    public ControlOptions withKeyFile(KeyFile file) {
         return withKeyFile(Optional.of(file));
     }
 

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.ControlCluster;
@@ -140,10 +141,14 @@ class EtcdLeadershipIT {
             Files.writeString(current, keyset.toJson());
             Files.copy(current, outdated);
             ControlNode leader =
-                    bed.start(bed.options("a", bed.etcd.options()).withKeyFile(current));
+                    bed.start(
+                            bed.options("a", bed.etcd.options())
+                                    .withKeyFile(KeyFile.plaintext(current)));
             write(leader, "first", "1");
             ControlNode behind =
-                    bed.start(bed.options("b", bed.etcd.options()).withKeyFile(outdated));
+                    bed.start(
+                            bed.options("b", bed.etcd.options())
+                                    .withKeyFile(KeyFile.plaintext(outdated)));
             eventually(() -> {
                 assertThat(encryption(behind).nodes()).containsKey("b");
                 assertThat(encryption(leader).active()).contains(oldKey);

@@ -9,6 +9,7 @@ import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.model.control.Term;
 
@@ -88,13 +89,17 @@ class EtcdLeasesIT {
             Path current = Files.writeString(directory.resolve("current"), rotated.toJson());
             CuttableLink link = bed.link();
             ControlNode lapsed =
-                    bed.start(bed.options("old", link.options()).withKeyFile(outdated));
+                    bed.start(
+                            bed.options("old", link.options())
+                                    .withKeyFile(KeyFile.plaintext(outdated)));
             write(lapsed, "first", "1");
             eventually(() -> assertThat(encryption(lapsed).active()).contains(keyset.primary()));
             lapse(bed, link);
 
             ControlNode leader =
-                    bed.start(bed.options("new", bed.etcd.options()).withKeyFile(current));
+                    bed.start(
+                            bed.options("new", bed.etcd.options())
+                                    .withKeyFile(KeyFile.plaintext(current)));
             EtcdTestbed.awaitLeadership(leader);
 
             holds(

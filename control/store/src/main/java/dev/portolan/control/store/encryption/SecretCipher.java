@@ -14,7 +14,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -37,7 +36,7 @@ import java.util.zip.InflaterInputStream;
 public final class SecretCipher {
     private static final String ENVELOPE = "encrypted.portolan.dev/v1";
 
-    private final Optional<Path> file;
+    private final Optional<KeyFile> file;
 
     /**
      * Every key seen since the start, so that a bad edit of the file does not break a running node.
@@ -51,14 +50,14 @@ public final class SecretCipher {
      *
      * @throws EncryptionException if it exists and is unusable
      */
-    public SecretCipher(Optional<Path> file) {
+    public SecretCipher(Optional<KeyFile> file) {
         this.file = file;
         reload();
     }
 
     void reload() {
         Optional<SecretKeyset> loaded =
-                file.filter(path -> !Files.notExists(path)).map(SecretKeyset::read);
+                file.filter(keys -> !Files.notExists(keys.path())).map(KeyFile::read);
         for (var entry : loaded.map(SecretKeyset::ciphers).orElse(Map.of()).entrySet()) {
             Aead existing = ciphers.putIfAbsent(entry.getKey(), entry.getValue());
             if (existing != null) {
@@ -182,7 +181,7 @@ public final class SecretCipher {
     }
 
     private String keyFileName() {
-        return file.map(Path::toString).orElse("the key file");
+        return file.map(keys -> keys.path().toString()).orElse("the key file");
     }
 
     /**

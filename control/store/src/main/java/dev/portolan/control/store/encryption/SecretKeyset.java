@@ -1,7 +1,5 @@
 package dev.portolan.control.store.encryption;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.KeyStatus;
@@ -11,11 +9,6 @@ import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.aead.AeadConfig;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
@@ -34,9 +27,6 @@ public final class SecretKeyset {
             throw new IllegalStateException("this JDK has no AES-GCM", e);
         }
     }
-
-    /** Room for thousands of keys. A longer file is cut off, and so does not parse. */
-    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final KeysetHandle handle;
     private final Map<String, Aead> ciphers = new TreeMap<>();
@@ -68,25 +58,16 @@ public final class SecretKeyset {
     }
 
     /**
-     * Reads a key file.
+     * Parses the plaintext of a key file.
      *
-     * @throws EncryptionException if the file is unreadable or holds no keyset
+     * @throws EncryptionException if it holds no keyset
      */
-    public static SecretKeyset read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
+    static SecretKeyset parse(Path file, String json) {
+        try {
             return new SecretKeyset(
                     TinkJsonProtoKeysetFormat.parseKeyset(
-                            new String(in.readNBytes(MAX_FILE_BYTES), UTF_8),
-                            RegistryConfiguration.get(),
-                            InsecureSecretKeyAccess.get()));
-        } catch (IOException e) {
-            String reason =
-                    switch (e) {
-                        case NoSuchFileException _ -> "no such file";
-                        case AccessDeniedException _ -> "permission denied";
-                        default -> e.getMessage();
-                    };
-            throw new EncryptionException("cannot read the key file " + file + ": " + reason, e);
+                            json, RegistryConfiguration.get(), InsecureSecretKeyAccess.get()));
+
         } catch (GeneralSecurityException | IllegalStateException | IllegalArgumentException e) {
             // The parser's message may quote a key.
             throw new EncryptionException(

@@ -278,7 +278,8 @@ class SecretEncryptionTest {
 
     private SecretCipher cipher(String node) {
         return ciphers.computeIfAbsent(
-                node, _ -> new SecretCipher(Optional.of(directory.resolve(node))));
+                node,
+                _ -> new SecretCipher(Optional.of(KeyFile.plaintext(directory.resolve(node)))));
     }
 
     private ResourceStore store(String node) {

@@ -1,4 +1,4 @@
-package dev.portolan.replication.view;
+package dev.portolan.model.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * TEMPLATE-STATEFULSET-ORDINAL} claim for each StatefulSet claim template and replica. The latter
  * also get the labels of the StatefulSet's selector. Pure.
  */
-final class ClaimFinder {
+public final class ClaimFinder {
     private static final int MAX_CLAIMS = 256;
 
     /**
@@ -40,7 +40,8 @@ final class ClaimFinder {
      * @param claimLookup looks up a stored PersistentVolumeClaim by name
      * @throws dev.portolan.model.resource.DocumentException if the workload exceeds a limit
      */
-    ClaimFinder(Document workload, int maxPods, Function<String, Optional<Document>> claimLookup) {
+    public ClaimFinder(
+            Document workload, int maxPods, Function<String, Optional<Document>> claimLookup) {
         SizeLimit.require(
                 workload.kind() + " " + workload.name(),
                 (long) Math.clamp(workload.at("spec", "replicas").asInt(1), 1, maxPods)
@@ -64,7 +65,7 @@ final class ClaimFinder {
      *
      * @param index the pod's position, from 0
      */
-    List<ClaimStorage> claimsOfPod(int index, LabelSelector selector) {
+    public List<ClaimStorage> claimsOfPod(int index, LabelSelector selector) {
         return Stream.concat(fromTemplates(index), index == 0 ? shared() : Stream.empty())
                 .filter(claim -> selector.matches(claim.labels()))
                 .sorted(Comparator.comparing(ClaimStorage::claim))

@@ -1,8 +1,7 @@
-package dev.portolan.members.connect;
+package dev.portolan.model.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -19,12 +18,12 @@ public record SecretData(Document secret) {
     }
 
     /** Returns {@code Secret NAMESPACE/NAME}, for error messages. */
-    String describe() {
+    public String describe() {
         return "Secret " + secret.namespace() + "/" + secret.name();
     }
 
     /** Returns {@code Secret NAMESPACE/NAME, key KEY}, for error messages. */
-    String describeKey(String key) {
+    public String describeKey(String key) {
         return describe() + ", key " + key;
     }
 
@@ -52,12 +51,12 @@ public record SecretData(Document secret) {
                 }));
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return secret.has("stringData", key) || secret.has("data", key);
     }
 
     /** Returns the given keys that exist in the Secret. */
-    List<String> presentKeys(String... keys) {
+    public List<String> presentKeys(String... keys) {
         return Stream.of(keys).filter(this::has).toList();
     }
 

@@ -1,4 +1,4 @@
-package dev.portolan.replication.view;
+package dev.portolan.model.volume;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-package dev.portolan.members.connect;
+package dev.portolan.model.object;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -14,7 +14,7 @@ public final class Base64Text {
      * @param location the source of the value, as a prefix for the error message
      * @throws IllegalArgumentException if the value is not base64
      */
-    static String decode(String location, String encoded) {
+    public static String decode(String location, String encoded) {
         try {
             return new String(Base64.getMimeDecoder().decode(encoded), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

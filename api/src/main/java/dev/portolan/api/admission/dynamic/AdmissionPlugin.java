@@ -1,0 +1,31 @@
+package dev.portolan.api.admission.dynamic;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.admission.match.AdmissionRequest;
+import dev.portolan.model.resource.Document;
+
+import java.util.Optional;
+
+/** An admission step from another module, which runs after the mutating webhooks. Thread-safe. */
+public interface AdmissionPlugin {
+    AdmissionPlugin NONE = new AdmissionPlugin() {};
+
+    /**
+     * Admits a request. May block.
+     *
+     * @return the changed object, or empty to leave it as it is
+     * @throws dev.portolan.api.protocol.ApiException if the request is denied
+     */
+    default Optional<ObjectNode> admit(AdmissionRequest request) {
+        return Optional.empty();
+    }
+
+    /**
+     * Checks the copy that overrides make of an admitted template. A failover waits for this, so it
+     * must call no server.
+     *
+     * @throws dev.portolan.api.protocol.ApiException if the copy is denied
+     */
+    default void validateCopy(Document template, Document copy) {}
+}

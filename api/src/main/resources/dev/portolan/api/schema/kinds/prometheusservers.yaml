@@ -1,0 +1,33 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: prometheusservers.portolan.dev}
+spec:
+  group: portolan.dev
+  scope: Cluster
+  names:
+    kind: PrometheusServer
+    plural: prometheusservers
+    singular: prometheusserver
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: URL, type: string, jsonPath: .spec.url, description: The address of the server.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A server that answers the PromQL queries of rollouts, autoscalers and the console. The one named default answers those that name none.
+          required: [spec]
+          properties:
+            spec:
+              type: object
+              description: The connection, and the labels of the series.
+              required: [url]
+              properties:
+                url: {type: string, description: "The address below which api/v1/query lies, such as https://thanos.example.org."}
+                caBundle: {type: string, description: "The certificates that verify the server, as the base64 of a PEM file. Defaults to those of the system."}
+                credentialsRef: {$ref: dev.portolan.SecretReference, description: "A Secret with the key token, or with username and password."}
+                namespaceLabel: {type: string, default: namespace, description: The label that names the namespace of a series. A tenant's query sees only the series of its own.}
+                memberLabel: {type: string, default: member, description: The label that names the member of a series.}

@@ -1,0 +1,217 @@
+package dev.portolan.integrations.images;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+
+import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.admission.dynamic.AdmissionPlugin;
+import dev.portolan.api.admission.match.AdmissionContext;
+import dev.portolan.api.admission.match.AdmissionRequest;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.AuditAnnotations;
+import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.protocol.ResponseWarnings;
+import dev.portolan.api.schema.KindLookup;
+import dev.portolan.model.policy.ImagePolicy;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ImageReference;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Applies the ImagePolicies to a write. Only an image that is new to the object needs the registry,
+ * so scaling, other edits and failovers go on without it. Thread-safe.
+ */
+public final class ImageAdmission implements AdmissionPlugin {
+    private static final int MAX_NEW_IMAGES = 32;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private final AdmissionContext context;
+    private final ImageVerifier verifier;
+
+    public ImageAdmission(ResourceStore store, KindLookup kinds, InstantSource clock) {
+        context = new AdmissionContext(store, kinds, RbacAuthorizer.backedBy(store));
+        verifier = new ImageVerifier(store, clock);
+    }
+
+    @Override
+    public Optional<ObjectNode> admit(AdmissionRequest request) {
+        List<ImagePolicy> policies = policiesOf(request.key().namespace());
+        // The patches of Portolan's own policies count through the copies that they make.
+        if (policies.isEmpty()
+                || request.subresource().equals("status")
+                || request.kind().group().equals(ResourceType.PORTOLAN_GROUP)
+                || !(request.object().get() instanceof ObjectNode object)) {
+            return Optional.empty();
+        }
+        Set<String> admitted = ImageField.imagesIn(request.oldObject().get());
+        Set<String> written =
+                Sets.difference(ImageField.imagesIn(object), admitted).immutableCopy();
+        // A tag keeps its digest, so applying a manifest again changes nothing.
+        Map<String, String> pinned = new HashMap<>();
+        admitted.forEach(image -> pinned.putIfAbsent(image.replaceFirst("@.*", ""), image));
+        pinned.keySet().retainAll(written);
+        List<String> added = List.copyOf(Sets.difference(written, pinned.keySet()));
+        inEachMode(
+                policies,
+                (mode, inMode) -> {
+                    Map<String, String> approved = verify(added, inMode);
+                    if (mode == ImagePolicy.Mode.Enforce) {
+                        pinned.putAll(approved);
+                    }
+                });
+        ObjectNode changed = object.deepCopy();
+        ImageField.in(changed)
+                .forEach(field -> field.set(pinned.getOrDefault(field.image(), field.image())));
+        return changed.equals(object) ? Optional.empty() : Optional.of(changed);
+    }
+
+    /** A digest names the same content in any registry, so an override may point to a mirror. */
+    @Override
+    public void validateCopy(Document template, Document copy) {
+        inEachMode(
+                policiesOf(template.namespace()),
+                (_, policies) -> requireSameDigests(template, copy, policies));
+    }
+
+    private static void requireSameDigests(
+            Document template, Document copy, List<ImagePolicy> policies) {
+        Set<String> admitted = ImageField.imagesIn(template.node());
+        Set<Optional<String>> digests =
+                admitted.stream()
+                        .flatMap(image -> ImageReference.parse(image).stream())
+                        .filter(image -> !isExempt(image, policies))
+                        .map(ImageReference::digest)
+                        .collect(Collectors.toSet());
+        if (digests.contains(Optional.<String>empty())) {
+            return; // The template is older than the policies, and must still be able to fail over.
+        }
+        for (String image : Sets.difference(ImageField.imagesIn(copy.node()), admitted)) {
+            if (ImageReference.parse(image)
+                    .filter(found -> digests.contains(found.digest()) || isExempt(found, policies))
+                    .isEmpty()) {
+                throw denial(
+                        "under ImagePolicy "
+                                + ImageVerifier.namesOf(policies)
+                                + ", every member runs the template's digests, and "
+                                + image
+                                + " has none of them; override only the registry or repository");
+            }
+        }
+    }
+
+    private static boolean isExempt(ImageReference image, List<ImagePolicy> policies) {
+        return policies.stream().anyMatch(policy -> policy.lists(image))
+                && policies.stream().noneMatch(policy -> policy.checks(image));
+    }
+
+    /**
+     * Checks with the enforced policies. If some only report, it then warns of what all together
+     * would deny.
+     */
+    private static void inEachMode(
+            List<ImagePolicy> policies, BiConsumer<ImagePolicy.Mode, List<ImagePolicy>> check) {
+        List<ImagePolicy> enforced =
+                policies.stream()
+                        .filter(policy -> policy.spec().mode() == ImagePolicy.Mode.Enforce)
+                        .toList();
+        if (!enforced.isEmpty()) {
+            check.accept(ImagePolicy.Mode.Enforce, enforced);
+        }
+        if (enforced.size() < policies.size()) {
+            try {
+                check.accept(ImagePolicy.Mode.Report, policies);
+            } catch (ApiException e) {
+                ResponseWarnings.add("the mode Enforce would deny this: " + e.status().message());
+                AuditAnnotations.add("images.portolan.dev/violation", e.status().message());
+            }
+        }
+    }
+
+    /** Returns the form in which each image is stored. */
+    private Map<String, String> verify(List<String> images, List<ImagePolicy> policies) {
+        if (images.size() > MAX_NEW_IMAGES) {
+            throw denial(
+                    "under an ImagePolicy, one write may add at most "
+                            + MAX_NEW_IMAGES
+                            + " images");
+        }
+        // The registry's client has no timeout, so each check gets a thread that can be
+        // interrupted.
+        Map<String, FutureTask<ImageVerifier.Verdict>> checks =
+                Maps.toMap(
+                        images, image -> new FutureTask<>(() -> verifier.verify(image, policies)));
+        Thread.startVirtualThread(() -> checks.values().forEach(FutureTask::run));
+        var elapsed = Stopwatch.createStarted();
+        try {
+            return Map.copyOf(
+                    Maps.transformEntries(
+                            checks,
+                            (image, check) ->
+                                    approved(
+                                            image,
+                                            check,
+                                            TIMEOUT.minusSeconds(elapsed.elapsed().toSeconds()))));
+        } finally {
+            checks.values().forEach(check -> check.cancel(true));
+        }
+    }
+
+    private static String approved(
+            String image, Future<ImageVerifier.Verdict> check, Duration timeout) {
+        try {
+            return switch (OutboundHttp.waitFor(check, timeout)) {
+                case ImageVerifier.Approved(String pinned) -> pinned;
+                case ImageVerifier.Denied(String reason) ->
+                        throw denial("image " + image + " " + reason);
+            };
+        } catch (IOException e) {
+            throw new ApiException(
+                    503,
+                    "ServiceUnavailable",
+                    "image "
+                            + image
+                            + " cannot be checked in its registry: "
+                            + e.getMessage()
+                            + "; try again, or correct the ImagePolicy");
+        }
+    }
+
+    private List<ImagePolicy> policiesOf(Namespace namespace) {
+        List<StoredObject> policies =
+                context.store()
+                        .list(ResourceType.IMAGE_POLICIES, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items();
+        if (policies.isEmpty() || namespace.isNone()) {
+            return List.of();
+        }
+        Map<String, String> labels = context.labelsOf(namespace);
+        return policies.stream()
+                .map(stored -> ImagePolicy.read(stored.content()))
+                .filter(policy -> policy.spec().namespaceSelector().matches(labels))
+                .toList();
+    }
+
+    private static ApiException denial(String message) {
+        return new ApiException(403, "Forbidden", MessageText.abbreviate(message));
+    }
+}

@@ -1,0 +1,226 @@
+package dev.portolan.integrations.images;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+
+import dev.portolan.api.admission.match.AdmissionRequest;
+import dev.portolan.api.convert.KindConversion;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.AuditAnnotations;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.model.object.Base64Text;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tests ImagePolicies against a fake registry. The lab's ImagePolicyIT has the real programs. */
+@Tag("slow")
+class ImageAdmissionIT {
+    private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
+    private static final String SIGNATURE = "https://sigstore.dev/cosign/sign/v1";
+    private static final String SCAN = "https://cosign.sigstore.dev/attestation/vuln/v1";
+    private static final KindRegistry KINDS = KindRegistry.federation();
+
+    @AutoClose private final InMemoryStore store = new InMemoryStore();
+    @AutoClose private final FakeRegistry registry = new FakeRegistry();
+    private final ImageAdmission admission = new ImageAdmission(store, KINDS, () -> NOW);
+    private final String image = registry.host + "/shop/web:1";
+    private final String digest = registry.push("1");
+    private final String pinned = image + "@" + digest;
+    private final KeyPair key = newKey("EC", 256);
+
+    ImageAdmissionIT() throws Exception {}
+
+    @Test
+    void aPinnedTagKeepsItsDigestWithoutTheRegistry() {
+        policy("pin", "");
+        assertThat(admit(image, "")).isEqualTo(pinned);
+        registry.close();
+
+        assertThat(admit(image, pinned)).isEqualTo(pinned);
+        assertThat(admit("older-than-the-policy:1", "older-than-the-policy:1"))
+                .isEqualTo("older-than-the-policy:1");
+        assertThat(admit("busybox", "")).isEqualTo("busybox");
+        assertThat(admit(image + "1", pinned)).contains("cannot be checked in its registry");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "%s/shopping/web",
+                "%s/shop/../bank/web",
+                "%s0/shop/web",
+                "busybox-evil",
+                "Evil/library/busybox",
+                "169.254.169.254/shop",
+                " busybox"
+            })
+    void anImageOutsideTheRepositoriesIsDenied(String name) {
+        policy("pin", "");
+        assertThat(admit(name.formatted(registry.host), ""))
+                .containsAnyOf("is in none of the repositories", "is not of the form");
+    }
+
+    @Test
+    void forgedSignaturesProveNothingAndHideNoRealOne() throws Exception {
+        KeyPair rsa = newKey("RSA", 2_048);
+        policy("signed", ", 'signature': {'keys': [%s, %s]}".formatted(pem(key), pem(rsa)));
+        registry.attach(digest, newKey("EC", 256).getPrivate(), statement(SIGNATURE, digest, "{}"));
+        registry.attach(
+                digest, key.getPrivate(), statement(SIGNATURE, registry.push("other"), "{}"));
+        registry.attach(digest, key.getPrivate(), statement(SCAN, digest, "{}"));
+        registry.attach(digest, "{\"payload\": \"?\", \"signatures\": [{\"sig\": \"\"}]}");
+        registry.attach(digest, "[" + "{},".repeat(1_000_000) + "{}]");
+        assertThat(admit(pinned, ""))
+                .contains("violates ImagePolicy signed: none of the policy's keys has signed");
+
+        registry.attach(digest, rsa.getPrivate(), statement(SIGNATURE, digest, "{}"));
+        assertThat(admit(image, "")).isEqualTo(pinned);
+    }
+
+    @Test
+    void theNewestScanDecides() throws Exception {
+        policy("scanned", ", 'scan': {'keys': [%s], 'maxSeverity': 'MEDIUM'}".formatted(pem(key)));
+        registry.attach(
+                digest,
+                key.getPrivate(),
+                statement(SCAN, digest, "{'scanner': {'result': {'matches': []}}}"));
+        assertThat(admit(image, "")).contains("has attested a scan");
+        scan(31, "LOW");
+        assertThat(admit(image, "")).contains("more than 30d ago");
+        scan(2, "MEDIUM");
+        assertThat(admit(image, "")).isEqualTo(pinned);
+        scan(1, "HIGH");
+        assertThat(admit(image, "")).contains("above MEDIUM: CVE-1 (HIGH)");
+    }
+
+    @Test
+    void aPolicyThatReportsNeitherPinsNorDenies() {
+        policy("trial", ", 'mode': 'Report'");
+        Map<String, String> audit = new HashMap<>();
+        assertThat(admit(image, "")).isEqualTo(image);
+        assertThat(AuditAnnotations.sendTo(audit::put, () -> admit("nginx", "")))
+                .isEqualTo("nginx");
+        assertThat(audit.toString()).contains("image nginx is in none");
+    }
+
+    @Test
+    void anOverrideMayChooseAMirrorButNoOtherContent() {
+        policy("pin", "");
+        registry.close();
+        admission.validateCopy(pod(pinned), pod("mirror.example.org/web@" + digest));
+        admission.validateCopy(pod(image), pod("mirror.example.org/web:1"));
+        for (String template : List.of(pinned, "busybox")) {
+            assertThatThrownBy(() -> admission.validateCopy(pod(template), pod(image)))
+                    .hasMessageContaining("every member runs the template's digests");
+        }
+    }
+
+    @Test
+    void findsTheImagesOfCustomKindsAndVolumes() {
+        assertThat(
+                        ImageField.imagesIn(
+                                json("{'spec': {'workers': [{'initContainers': [{'image': 'a'}],"
+                                         + " 'volumes': [{'image': {'reference': 'b'}}]}]},"
+                                         + " 'status': {'containers': [{'image': 'c'}]}}")
+                                        .node()))
+                .containsExactly("a", "b");
+    }
+
+    /** Returns the stored image, or the error. */
+    private String admit(String written, String old) {
+        ServedKind pods = KINDS.byType(ResourceType.PODS).orElseThrow();
+        var request =
+                new AdmissionRequest(
+                        AdmissionRequest.Operation.UPDATE,
+                        KindConversion.of(pods),
+                        "",
+                        new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "web"),
+                        UserIdentity.administrator("root"),
+                        false,
+                        NullNode::getInstance,
+                        pod(written)::node,
+                        pod(old)::node);
+        try {
+            return admission
+                    .admit(request)
+                    .map(changed -> changed.at("/spec/containers/0/image").asText())
+                    .orElse(written);
+        } catch (ApiException e) {
+            return e.status().message();
+        }
+    }
+
+    private void policy(String name, String fields) {
+        store.write(
+                Write.create(
+                        ResourceKey.of(ResourceType.IMAGE_POLICIES, name),
+                        json(
+                                "{'metadata': {'name': '%s'}, 'spec': {'repositories': ['%s/shop'], 'exempt': ['docker.io/library/busybox'], 'caBundle': '%s'%s}}"
+                                        .formatted(
+                                                name,
+                                                registry.host,
+                                                Base64Text.encode(
+                                                        registry.authority.certificatePem()),
+                                                fields))));
+    }
+
+    private void scan(int daysAgo, String severity) throws GeneralSecurityException {
+        String report =
+                """
+                {'metadata': {'scanFinishedOn': '%s'}, 'scanner': {'result': {'SchemaVersion': 2,
+                 'Results': [{'Vulnerabilities': [{'VulnerabilityID': 'CVE-1', 'Severity': '%s'}]}]}}}
+                """
+                        .formatted(NOW.minus(Duration.ofDays(daysAgo)), severity);
+        registry.attach(digest, key.getPrivate(), statement(SCAN, digest, report));
+    }
+
+    private static String statement(String type, String subject, String predicate) {
+        return "{'predicateType': '%s', 'subject': [{'digest': {'sha256': '%s'}}], 'predicate': %s}"
+                .formatted(type, subject.replace("sha256:", ""), predicate);
+    }
+
+    private static Document pod(String image) {
+        return json(
+                "{'metadata': {'namespace': 'shop'}, 'spec': {'containers': [{'image': '%s'}]}}"
+                        .formatted(image));
+    }
+
+    private static KeyPair newKey(String algorithm, int bits) throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        return generator.generateKeyPair();
+    }
+
+    private static String pem(KeyPair pair) {
+        return "'-----BEGIN PUBLIC KEY-----\\n%s\\n-----END PUBLIC KEY-----'"
+                .formatted(Base64.getEncoder().encodeToString(pair.getPublic().getEncoded()));
+    }
+
+    private static Document json(String text) {
+        return Document.parse(text.replace('\'', '"'));
+    }
+}
