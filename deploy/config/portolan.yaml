@@ -54,6 +54,10 @@ dns:
   slowStart: 30s                    # time over which a recovered member ramps up to its full share of responses; 0s: off
 encryption: {}
   # keyFile: /etc/portolan/secrets.keyset   # the keys that encrypt Secrets; default: secrets.keyset in api.pki
+vault: {}                           # see docs/guides/vault.md
+  # address: https://vault.example.org:8200
+  # tokenFile: /run/vault/token
+  # transitKey: transit/portolan    # encrypts the key file
 audit: {}
   # path: /var/log/portolan/audit.log       # without it there is no audit log
   # policyFile: /etc/portolan/audit.yaml    # audit.k8s.io/v1 Policy; default: the metadata of every request
@@ -75,4 +79,5 @@ volumes:
   drift: 1s                         # maximum clock drift between two machines during one lease
 telemetry:
   logFormat: text                             # or json, with the fields of the Elastic Common Schema
+  history: false                              # logs every write, decision, apply and event with its trace ID
   # traces: http://collector:4318/v1/traces   # OTLP/HTTP endpoint that receives the spans of writes, placements and propagation

@@ -55,7 +55,7 @@ tests:
     alert_rule_test:
       - {alertname: PortolanMemberFillingUp, eval_time: 7d}
       - {alertname: PortolanMemberFillingUp, eval_time: 10d, exp_alerts: [{exp_labels: {severity: warning, member: growing, resource: cpu},
-          exp_annotations: {summary: "The cpu of growing is full in about 10 days.", runbook_url: deploy/prometheus/runbooks/PortolanMemberFillingUp.md}}]}
+          exp_annotations: {summary: "growing runs out of cpu in about 10 days.", runbook_url: deploy/prometheus/runbooks/PortolanMemberFillingUp.md}}]}
   - interval: 1h
     input_series:
       - {series: 'portolan_dr_claim{namespace="shop",application="db",persistentvolumeclaim="data"}', values: 1x240}

@@ -62,7 +62,7 @@ groups:
         for: 6h
         labels: {severity: warning}
         annotations:
-          summary: 'The {{ $labels.resource }} of {{ $labels.member }} is full in about {{ printf "%.0f" $value }} days.'
+          summary: '{{ $labels.member }} runs out of {{ $labels.resource }} in about {{ printf "%.0f" $value }} days.'
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanMemberFillingUp.md'
       - alert: PortolanVolumeFillingUp
         expr: portolan:fullness:days_left{application!=""} < 14

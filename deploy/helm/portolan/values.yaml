@@ -75,6 +75,8 @@ antiAffinity: preferred
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# An account of your own, whose token is then mounted, as for Vault Agent. Portolan itself needs none.
+serviceAccountName: ""
 podAnnotations: {}
 podLabels: {}
 

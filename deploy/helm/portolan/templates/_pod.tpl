@@ -27,7 +27,11 @@ metadata:
     checksum/settings: {{ include "portolan.settings" . | sha256sum }}
     {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
+  {{- with .Values.serviceAccountName }}
+  serviceAccountName: {{ quote . }}
+  {{- else }}
   automountServiceAccountToken: false
+  {{- end }}
   # The links of a Service named portolan are PORTOLAN_* variables, which the daemon rejects as unknown settings.
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ add .Values.lameduckSeconds 30 }}

@@ -50,5 +50,5 @@ function Chart({ name, history = [], growthPerDay, daysLeft }: Trend) {
 
 function outlook(growthPerDay?: number, daysLeft?: number) {
   if (growthPerDay === undefined) return "too little history for a forecast";
-  return daysLeft === undefined ? "not growing" : `full in about ${count(Math.round(daysLeft), "day")}`;
+  return daysLeft === undefined ? "no fuller than a week ago" : `full in about ${count(Math.round(daysLeft), "day")}`;
 }

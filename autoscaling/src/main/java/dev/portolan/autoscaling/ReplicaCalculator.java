@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Table;
 
 import dev.portolan.model.autoscale.AutoscalerMetric;
+import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.metrics.MetricResult;
 
 import java.time.Instant;
@@ -69,8 +70,11 @@ final class ReplicaCalculator {
         Table<String, String, Double> byPod = HashBasedTable.create();
         double total = 0;
         for (MetricResult.Sample sample : samples) {
-            if (sample.value() < 0 || Double.isInfinite(sample.value())) {
-                return unavailable(metric, "a value is negative or infinite");
+            if (!sample.isNumber() && metric.source() == AutoscalerMetric.Source.Pods) {
+                continue; // The pod counts as one without a sample.
+            }
+            if (sample.value() < 0 || !Double.isFinite(sample.value())) {
+                return unavailable(metric, "a value is negative, infinite or NaN");
             }
             double milli = Math.rint(sample.value() * 1e3);
             byPod.row(sample.member()).merge(sample.pod(), milli, Double::sum);
@@ -88,18 +92,18 @@ final class ReplicaCalculator {
         int pods = 0;
         long shares = 0;
         for (WorkloadUsage.Member member : workload.members()) {
-            int own =
-                    (int)
-                            member.pods().stream()
-                                    .map(WorkloadUsage.Pod::state)
-                                    .filter(pod ->
-                                            !pod.isTerminating()
-                                                    && (isAverage
-                                                            || !(pod.isPending()
-                                                                    || pod.isUnready())))
-                                    .count();
-            pods += own;
-            shares += own > 0 ? member.share() : 0;
+            List<ObservedPod> live =
+                    member.pods().stream()
+                            .map(WorkloadUsage.Pod::state)
+                            .filter(pod -> !pod.isTerminating())
+                            .toList();
+            int ready =
+                    (int) live.stream().filter(pod -> !pod.isPending() && !pod.isUnready()).count();
+            // A duplicate without a ready pod may never take its part of the load.
+            if (ready > 0 || !workload.isDuplicated()) {
+                pods += isAverage ? live.size() : ready;
+                shares += member.share();
+            }
         }
         if (pods == 0) {
             return unavailable(metric, "the target has no ready pod");
@@ -108,10 +112,12 @@ final class ReplicaCalculator {
         double ratio = value / metric.target();
         double neededPods = isAverage ? total / metric.target() : ratio * pods;
         int needed = (int) Math.ceil(neededPods / podsPerReplica(workload, shares));
-        int replicas =
-                ratio > 1 + TOLERANCE
-                        ? Math.max(current, needed)
-                        : ratio < 1 - TOLERANCE ? Math.min(current, needed) : current;
+        int replicas = current;
+        if (ratio > 1 + TOLERANCE) {
+            replicas = Math.max(current, needed);
+        } else if (ratio < 1 - TOLERANCE) {
+            replicas = Math.min(current, needed);
+        }
         return new Proposal(
                 replicas,
                 (long) Math.ceil(value),

@@ -235,6 +235,7 @@ class AutoscalerStepTest {
                     External | AverageValue | 10 | 3 | 2: 5 5; 1: 5        | 2
                     External | AverageValue | 10 | 2 | 2: 15 15; 2: 15 15  | 3
                     External | AverageValue | 10 | 3 | 2: 1 1; 1: lost     | 3
+                    External | AverageValue | 10 | 2 | 2: 9 9; 2: pending  | 2
                     External | Value        | 10 | 2 | 2: missing missing  | 2
                     """)
     void followsTheResultsOfQueries(

@@ -64,7 +64,10 @@ final class PinnedCpusTest {
     void pendingPodsTakeAlignedCpusButNotThoseOfRunningPods() {
         var sixCpus = ResourceVector.parse(Map.of("cpu", "6", "memory", "1Gi", "pods", "1"));
         var policy = aPolicy("p").dividing(Division.Pack);
-        var member = member(false, 0).withPendingReservation(sixCpus);
+        var member =
+                member(false, 0)
+                        .withPendingReservation(
+                                ResourceVector.parse(Map.of("cpu", "4", "pods", "1")));
 
         assertThat(placed(member, pods("6").requestWith(policy))).isZero();
         assertThat(

@@ -33,7 +33,9 @@ import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.SpanLimits;
+import io.opentelemetry.sdk.trace.SpanProcessor;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.vertx.core.MultiMap;
 
@@ -92,13 +94,17 @@ final class NodeTraces implements RequestTracer, MemberWriteObserver, AutoClosea
                                 SpanLimits.builder()
                                         .setMaxAttributeValueLength(MAX_ATTRIBUTE_LENGTH)
                                         .build());
-        settings.traces().map(NodeTraces::exportingTo).ifPresent(builder::addSpanProcessor);
+        // Without a processor, the SDK generates no IDs.
+        builder.addSpanProcessor(
+                settings.traces()
+                        .map(NodeTraces::exportingTo)
+                        .orElseGet(() -> SimpleSpanProcessor.create(SpanExporter.composite())));
         this.provider = builder.build();
         this.tracer = provider.get("dev.portolan");
     }
 
     /** Starts exporting to a Zipkin or OTLP/HTTP endpoint, which its path tells apart. */
-    private static BatchSpanProcessor exportingTo(URI collector) {
+    private static SpanProcessor exportingTo(URI collector) {
         SpanExporter exporter =
                 collector.getPath().endsWith(ZIPKIN_PATH)
                         ? new ZipkinFormat(SERVICE).exporterTo(collector)
@@ -304,7 +310,6 @@ final class NodeTraces implements RequestTracer, MemberWriteObserver, AutoClosea
                     StatusCode.ERROR, MessageText.abbreviate(String.valueOf(e.getMessage())));
             throw e;
         } finally {
-
             span.end();
         }
     }

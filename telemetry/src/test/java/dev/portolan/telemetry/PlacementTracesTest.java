@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.InMemoryStore;
@@ -17,14 +18,19 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 
+import io.vertx.core.MultiMap;
+
 import org.junit.jupiter.api.Test;
+import org.slf4j.MDC;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -96,6 +102,28 @@ final class PlacementTracesTest {
                                     "the workload has changed"));
         } finally {
             collector.stop(0);
+        }
+    }
+
+    @Test
+    void theHistoryHasTraceIdsWithoutACollector() {
+        Map<String, String> audit = new HashMap<>();
+        try (var store = new InMemoryStore();
+                var traces =
+                        new NodeTraces(
+                                new PortolanConfig.Telemetry(
+                                        Optional.empty(), LogFormat.JSON, true),
+                                "portolan-1",
+                                new TraceHandoff(store, store::state, () -> Instant.EPOCH))) {
+            String logged =
+                    AuditAnnotations.sendTo(
+                            audit::put,
+                            () ->
+                                    traces.traceCall(
+                                            "Place",
+                                            MultiMap.caseInsensitiveMultiMap(),
+                                            () -> MDC.get("trace.id")));
+            assertThat(logged).hasSize(32).isEqualTo(audit.get("portolan.dev/trace-id"));
         }
     }
 }

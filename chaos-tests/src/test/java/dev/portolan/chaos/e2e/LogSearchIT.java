@@ -127,7 +127,6 @@ class LogSearchIT {
             assertThat(actionsOf(traces.get(2)))
                     .contains("commit")
                     .containsSubsequence("audit", "delete", "delete", "delete");
-            System.out.println("HISTORY " + history);
         });
         assertThat(search("denied", Map.of()).toString()).contains("deployments/web 403");
         assertThat(programs.run("find -name rejected.json")).isEmpty();

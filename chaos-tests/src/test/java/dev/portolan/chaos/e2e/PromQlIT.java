@@ -4,6 +4,10 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Json;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Scales and gates a workload by its own metrics, which a real Prometheus scrapes from its pods.
@@ -65,26 +72,15 @@ class PromQlIT {
     @BeforeAll
     void startPrometheus(@TempDir Path directory) throws IOException {
         programs = new LabPrograms(federation, directory);
-        var settings = new StringBuilder("global: {scrape_interval: 1s}\nscrape_configs:\n");
-        for (String member : LabFederation.MEMBERS) {
-            settings.append(
-                    """
-                    - job_name: %1$s
-                      kubernetes_sd_configs: [{role: pod, kubeconfig_file: %2$s, namespaces: {names: [%3$s]}}]
-                      relabel_configs:
-                        - {target_label: member, replacement: %1$s}
-                        - {target_label: namespace, source_labels: [__meta_kubernetes_namespace]}
-                        - {target_label: pod, source_labels: [__meta_kubernetes_pod_name]}
-                        - {target_label: service, source_labels: [__meta_kubernetes_pod_label_app]}
-                    """
-                            .formatted(
-                                    member, federation.memberKubeconfig(member), namespace.name()));
-        }
-        programs.write("prometheus.yml", settings.toString());
+        programs.write(
+                "prometheus.yml",
+                "scrape_configs: [{job_name: pods, scrape_interval: 1s, file_sd_configs: [{files:"
+                    + " [pods.json], refresh_interval: 1s}]}]");
         prometheus =
                 programs.start(
                         "prometheus --config.file=prometheus.yml --storage.tsdb.path=series"
                                 + " --web.listen-address=127.0.0.1:19092");
+        eventually(() -> programs.run("curl -f 127.0.0.1:19092/-/ready"));
         control.apply(SERVER.formatted(19092));
     }
 
@@ -170,7 +166,7 @@ class PromQlIT {
     }
 
     private void awaitAutoscaler(int replicas, String message) {
-        eventually(() ->
+        discoverPodsUntil(() ->
                 assertThat(
                                 control.field(
                                         "hpa/worker",
@@ -183,11 +179,40 @@ class PromQlIT {
     }
 
     private void awaitRollout(String phase, String message) {
-        eventually(() ->
+        discoverPodsUntil(() ->
                 assertThat(
                                 control.field(
                                         "rollouts/web-deployment",
                                         "{.status.phase} {.status.message}"))
                         .contains(phase, message));
+    }
+
+    /** Debian's Prometheus lacks the discovery of Kubernetes' pods, so the test lists them. */
+    private void discoverPodsUntil(Runnable assertions) {
+        eventually(() -> {
+            List<Map<String, Object>> targets = new ArrayList<>();
+            for (String member : LabFederation.MEMBERS) {
+                for (JsonNode pod : namespace.member(member).get("pods").items("items")) {
+                    var labels =
+                            Map.of(
+                                    "member",
+                                    member,
+                                    "namespace",
+                                    namespace.name(),
+                                    "pod",
+                                    pod.at("/metadata/name"),
+                                    "service",
+                                    pod.at("/metadata/labels/app"));
+                    targets.add(
+                            Map.of(
+                                    "targets",
+                                    List.of(pod.at("/status/podIP").asText("0.0.0.0") + ":8080"),
+                                    "labels",
+                                    labels));
+                }
+            }
+            programs.write("pods.json", Json.array(targets).toString());
+            assertions.run();
+        });
     }
 }

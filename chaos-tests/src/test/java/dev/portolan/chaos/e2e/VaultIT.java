@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.fixture.LabLayout;
-import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 
@@ -91,14 +90,9 @@ class VaultIT {
         try {
             programs.run("vault operator unseal " + unsealKey);
             if (Files.readString(KEYS).startsWith("vault:")) {
-                Files.writeString(
-                        KEYS,
-                        Base64Text.decode(
-                                "keys",
-                                programs.run(
-                                        "vault write -field=plaintext transit/decrypt/portolan"
-                                                + " ciphertext=@"
-                                                + KEYS)));
+                federation
+                        .portolan(withSettings("encryption", "unwrap", KEYS.toString()))
+                        .success();
             }
             federation.lab("restart");
             federation.join("beta").success();
@@ -169,7 +163,9 @@ class VaultIT {
                                 .err())
                 .contains("Vault is sealed");
         assertThatThrownBy(() -> federation.lab(withSettings("restart")))
-                .hasMessageContainingAll("cannot read the key file", "Vault is sealed");
+                .hasMessageContaining("did not start");
+        assertThat(federation.controlLog(1))
+                .containsPattern("error: cannot read the key file .* Vault is sealed");
 
         programs.run("vault operator unseal " + unsealKey);
         federation.lab(withSettings("restart"));

@@ -91,17 +91,28 @@ public final class EncryptionCommand {
             @Parameters(paramLabel = "FILE", description = "The key file.") Path file,
             @Mixin SettingsOptions settings)
             throws IOException {
-        Optional<KeyWrapper> wrapper = wrapperOf(settings);
-        if (wrapper.isEmpty()) {
-            throw new ClientException(
-                    "vault.transitKey is not set; name the settings with --config");
-        }
-        PrivateFiles.write(file, new KeyFile(file, wrapper).encode(KeyFile.plaintext(file).read()));
+
+        PrivateFiles.write(file, wrapped(file, settings).encode(KeyFile.plaintext(file).read()));
         output.print(
                 Map.of("file", file.toString()),
                 "Encrypted "
                         + file
                         + ". Copy it to every node, and restart each with these settings.");
+    }
+
+    @Command(
+            name = "unwrap",
+            description = "Decrypts a key file, so that it no longer needs Vault.")
+    void unwrap(
+            @Parameters(paramLabel = "FILE", description = "The key file.") Path file,
+            @Mixin SettingsOptions settings)
+            throws IOException {
+        PrivateFiles.write(file, wrapped(file, settings).read().toJson());
+        output.print(
+                Map.of("file", file.toString()),
+                "Decrypted "
+                        + file
+                        + ". Copy it to every node, and restart each without vault.transitKey.");
     }
 
     @Command(
@@ -137,5 +148,14 @@ public final class EncryptionCommand {
 
     private static Optional<KeyWrapper> wrapperOf(SettingsOptions settings) throws IOException {
         return VaultWiring.keyWrapper(settings.read(Map.of()));
+    }
+
+    private static KeyFile wrapped(Path file, SettingsOptions settings) throws IOException {
+        Optional<KeyWrapper> wrapper = wrapperOf(settings);
+        if (wrapper.isEmpty()) {
+            throw new ClientException(
+                    "vault.transitKey is not set; name the settings with --config");
+        }
+        return new KeyFile(file, wrapper);
     }
 }

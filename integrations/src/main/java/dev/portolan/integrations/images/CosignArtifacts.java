@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -15,20 +16,28 @@ import java.util.stream.Stream;
  * and cosign 2 stores layers under the tags {@code sha256-….sig} and {@code .att}. An artifact
  * counts only if its signed part names the image's digest and the right type.
  *
+ * @param turn the permit with which one user downloads one layer at a time
  * @see <a href="https://github.com/sigstore/cosign/tree/main/specs">cosign's specifications</a>
  */
-record CosignArtifacts(ImageRegistry registry, String repository, String digest) {
+record CosignArtifacts(ImageRegistry registry, String repository, String digest, Semaphore turn) {
+    /** The layers that one search downloads. */
+    private static final int MAX_LAYERS = 16;
+
+    private static final int MAX_SIGNATURE_BYTES = 64 << 10;
     private static final String BUNDLE = "application/vnd.dev.sigstore.bundle.v0.3+json";
     private static final String SIGNATURE = "https://sigstore.dev/cosign/sign/v1";
     private static final String SCAN = "https://cosign.sigstore.dev/attestation/vuln/v1";
 
     boolean isSigned(TrustedKeys keys) throws IOException, InterruptedException {
-        for (JsonNode layer : layersOfTag(".sig")) {
+        for (JsonNode layer :
+                layersOfTag(".sig").reversed().stream()
+                        .filter(CosignArtifacts::mayBeSignature)
+                        .limit(MAX_LAYERS)
+                        .toList()) {
             JsonNode signature =
                     layer.path("annotations").path("dev.cosignproject.cosign/signature");
             Optional<JsonNode> claims =
-                    registry.readLayer(
-                            repository,
+                    read(
                             layer,
                             payload ->
                                     keys.verify(signature, payload)
@@ -45,7 +54,8 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest)
         }
         // Scans pile up after the signature, so the search starts at the oldest bundle.
         return firstPredicate(
-                        bundles(registry.referrers(repository, digest, BUNDLE), SIGNATURE),
+                        bundles(registry.referrers(repository, digest), SIGNATURE)
+                                .filter(CosignArtifacts::mayBeSignature),
                         SIGNATURE,
                         keys,
                         Optional::of)
@@ -53,8 +63,7 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest)
     }
 
     Optional<ScanReport> newestScan(TrustedKeys keys) throws IOException, InterruptedException {
-        Stream<JsonNode> bundled =
-                bundles(registry.referrers(repository, digest, BUNDLE).reversed(), SCAN);
+        Stream<JsonNode> bundled = bundles(registry.referrers(repository, digest).reversed(), SCAN);
         Stream<JsonNode> tagged =
                 layersOfTag(".att").reversed().stream()
                         .filter(layer ->
@@ -93,10 +102,10 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest)
             TrustedKeys keys,
             Function<JsonNode, Optional<T>> reader)
             throws IOException, InterruptedException {
-        for (Iterator<JsonNode> remaining = layers.iterator(); remaining.hasNext(); ) {
+        for (Iterator<JsonNode> remaining = layers.limit(MAX_LAYERS).iterator();
+                remaining.hasNext(); ) {
             Optional<T> found =
-                    registry.readLayer(
-                            repository,
+                    read(
                             remaining.next(),
                             blob ->
                                     predicate(UntrustedJson.parse(blob), type, keys)
@@ -118,5 +127,19 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest)
 
     private boolean isThisImage(JsonNode subject) {
         return digest.equals("sha256:" + subject.at("/digest/sha256").asText());
+    }
+
+    private static boolean mayBeSignature(JsonNode layer) {
+        return layer.path("size").asLong() <= MAX_SIGNATURE_BYTES;
+    }
+
+    private <T> Optional<T> read(JsonNode layer, Function<byte[], Optional<T>> reader)
+            throws IOException, InterruptedException {
+        turn.acquire();
+        try {
+            return registry.readLayer(repository, layer, reader);
+        } finally {
+            turn.release();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.integrations.images;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
@@ -9,6 +10,7 @@ import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.admission.dynamic.AdmissionPlugin;
 import dev.portolan.api.admission.match.AdmissionContext;
 import dev.portolan.api.admission.match.AdmissionRequest;
+import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.OutboundHttp;
@@ -34,7 +36,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -63,9 +67,8 @@ public final class ImageAdmission implements AdmissionPlugin {
                 || !(request.object().get() instanceof ObjectNode object)) {
             return Optional.empty();
         }
-        Set<String> admitted = ImageField.imagesIn(request.oldObject().get());
-        Set<String> written =
-                Sets.difference(ImageField.imagesIn(object), admitted).immutableCopy();
+        Set<String> admitted = ImageField.imagesIn(storedObject(request));
+        Set<String> written = newContent(object, admitted, enforced(policies));
         // A tag keeps its digest, so applying a manifest again changes nothing.
         Map<String, String> pinned = new HashMap<>();
         admitted.forEach(image -> pinned.putIfAbsent(image.replaceFirst("@.*", ""), image));
@@ -85,42 +88,84 @@ public final class ImageAdmission implements AdmissionPlugin {
         return changed.equals(object) ? Optional.empty() : Optional.of(changed);
     }
 
-    /** A digest names the same content in any registry, so an override may point to a mirror. */
+    /** KubeFed's admission tries each copy of a stored template as a creation. */
+    private JsonNode storedObject(AdmissionRequest request) {
+        return request.dryRun() && request.operation() == AdmissionRequest.Operation.CREATE
+                ? context.store()
+                        .get(request.key(), ReadConsistency.LOCAL)
+                        .map(stored -> stored.content().node())
+                        .orElseGet(request.oldObject())
+                : request.oldObject().get();
+    }
+
+    @Override
+    public void validateChangedCopy(Document template, Supplier<Document> previous, Document copy) {
+        inEachMode(
+                policiesOf(template.namespace()),
+                (_, policies) ->
+                        requireSameContent(
+                                Sets.union(
+                                        ImageField.imagesIn(template.node()),
+                                        ImageField.imagesIn(previous.get().node())),
+                                copy,
+                                policies));
+    }
+
+    /** An unpinned template is older than the policies, and must still be able to fail over. */
     @Override
     public void validateCopy(Document template, Document copy) {
         inEachMode(
                 policiesOf(template.namespace()),
-                (_, policies) -> requireSameDigests(template, copy, policies));
+                (_, policies) -> {
+                    Set<String> admitted = ImageField.imagesIn(template.node());
+                    if (admitted.stream()
+                            .allMatch(image ->
+                                    digestOf(image).isPresent() || isExempt(image, policies))) {
+                        requireSameContent(admitted, copy, policies);
+                    }
+                });
     }
 
-    private static void requireSameDigests(
-            Document template, Document copy, List<ImagePolicy> policies) {
-        Set<String> admitted = ImageField.imagesIn(template.node());
-        Set<Optional<String>> digests =
-                admitted.stream()
-                        .flatMap(image -> ImageReference.parse(image).stream())
-                        .filter(image -> !isExempt(image, policies))
-                        .map(ImageReference::digest)
-                        .collect(Collectors.toSet());
-        if (digests.contains(Optional.<String>empty())) {
-            return; // The template is older than the policies, and must still be able to fail over.
-        }
-        for (String image : Sets.difference(ImageField.imagesIn(copy.node()), admitted)) {
-            if (ImageReference.parse(image)
-                    .filter(found -> digests.contains(found.digest()) || isExempt(found, policies))
-                    .isEmpty()) {
+    private static void requireSameContent(
+            Set<String> admitted, Document copy, List<ImagePolicy> policies) {
+        for (String image : newContent(copy.node(), admitted, policies)) {
+            if (!isExempt(image, policies)) {
                 throw denial(
                         "under ImagePolicy "
                                 + ImageVerifier.namesOf(policies)
                                 + ", every member runs the template's digests, and "
                                 + image
-                                + " has none of them; override only the registry or repository");
+                                + " has none of them; override only the registry or repository of a"
+                                + " pinned image, or have this one exempted");
             }
         }
     }
 
-    private static boolean isExempt(ImageReference image, List<ImagePolicy> policies) {
-        return policies.stream().anyMatch(policy -> policy.lists(image))
+    /**
+     * Returns an object's images beyond the admitted ones. A digest names the same content in any
+     * mirror, but that of an exempt image was never checked.
+     */
+    private static Set<String> newContent(
+            JsonNode object, Set<String> admitted, List<ImagePolicy> policies) {
+        Set<String> digests =
+                admitted.stream()
+                        .filter(image -> !isExempt(image, policies))
+                        .flatMap(image -> digestOf(image).stream())
+                        .collect(Collectors.toSet());
+        Set<String> images = ImageField.imagesIn(object);
+        images.removeIf(image ->
+                admitted.contains(image) || digestOf(image).filter(digests::contains).isPresent());
+        return images;
+    }
+
+    private static Optional<String> digestOf(String image) {
+        return ImageReference.parse(image).flatMap(ImageReference::digest);
+    }
+
+    private static boolean isExempt(String text, List<ImagePolicy> policies) {
+        ImageReference image = ImageReference.parse(text).orElse(null);
+        return image != null
+                && policies.stream().anyMatch(policy -> policy.lists(image))
                 && policies.stream().noneMatch(policy -> policy.checks(image));
     }
 
@@ -130,10 +175,7 @@ public final class ImageAdmission implements AdmissionPlugin {
      */
     private static void inEachMode(
             List<ImagePolicy> policies, BiConsumer<ImagePolicy.Mode, List<ImagePolicy>> check) {
-        List<ImagePolicy> enforced =
-                policies.stream()
-                        .filter(policy -> policy.spec().mode() == ImagePolicy.Mode.Enforce)
-                        .toList();
+        List<ImagePolicy> enforced = enforced(policies);
         if (!enforced.isEmpty()) {
             check.accept(ImagePolicy.Mode.Enforce, enforced);
         }
@@ -147,6 +189,12 @@ public final class ImageAdmission implements AdmissionPlugin {
         }
     }
 
+    private static List<ImagePolicy> enforced(List<ImagePolicy> policies) {
+        return policies.stream()
+                .filter(policy -> policy.spec().mode() == ImagePolicy.Mode.Enforce)
+                .toList();
+    }
+
     /** Returns the form in which each image is stored. */
     private Map<String, String> verify(List<String> images, List<ImagePolicy> policies) {
         if (images.size() > MAX_NEW_IMAGES) {
@@ -155,11 +203,13 @@ public final class ImageAdmission implements AdmissionPlugin {
                             + MAX_NEW_IMAGES
                             + " images");
         }
+        Semaphore turn = RequestCost.sharedSlotTurn();
         // The registry's client has no timeout, so each check gets a thread that can be
         // interrupted.
         Map<String, FutureTask<ImageVerifier.Verdict>> checks =
                 Maps.toMap(
-                        images, image -> new FutureTask<>(() -> verifier.verify(image, policies)));
+                        images,
+                        image -> new FutureTask<>(() -> verifier.verify(image, policies, turn)));
         Thread.startVirtualThread(() -> checks.values().forEach(FutureTask::run));
         var elapsed = Stopwatch.createStarted();
         try {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,7 @@ final class ImageVerifier {
     }
 
     /** Calls only a registry that a policy lists. Throws if that registry fails. */
-    Verdict verify(String text, List<ImagePolicy> policies)
+    Verdict verify(String text, List<ImagePolicy> policies, Semaphore turn)
             throws IOException, InterruptedException {
         ImageReference image =
                 ImageReference.parse(text)
@@ -69,14 +70,14 @@ final class ImageVerifier {
         Optional<String> digest = image.digest();
         for (ImagePolicy policy : policies.stream().filter(found -> found.checks(image)).toList()) {
             ImageRegistry registry = registryOf(image, policy);
-            digest = digest.or(() -> registry.resolve(image));
+            digest = registry.resolve(new ImageReference(image.repository(), image.tag(), digest));
             if (digest.isEmpty()) {
                 return new Denied("does not exist in its registry");
             }
             Optional<String> violation =
                     violation(
                             policy.spec(),
-                            new CosignArtifacts(registry, image.repository(), digest.get()));
+                            new CosignArtifacts(registry, image.repository(), digest.get(), turn));
             if (violation.isPresent()) {
                 return new Denied("violates ImagePolicy " + policy.name() + ": " + violation.get());
             }

@@ -79,9 +79,8 @@ public final class PrometheusMetricSource implements MetricSource {
             List<MetricResult.Sample> samples =
                     client.query(ScopedPromQl.of(query, scope)).stream()
                             .map(series -> sampleOf(series, memberLabel))
-                            .filter(sample -> !Double.isNaN(sample.value()))
                             .toList();
-            return samples.isEmpty()
+            return samples.stream().noneMatch(MetricResult.Sample::isNumber)
                     ? unavailable(query, "the query has no value for " + MessageText.pairs(scope))
                     : new MetricResult.Samples(samples);
         } catch (IOException | RuntimeException e) {

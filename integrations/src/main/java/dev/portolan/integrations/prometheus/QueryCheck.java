@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -55,6 +56,16 @@ public final class QueryCheck implements AdmissionCheck {
                                         : "no wave passes this gate"));
             }
         }
+        ruleOf(type, input.object())
+                .flatMap(QueryCheck::firstGatedWave)
+                .filter(wave -> wave.soakTime().isZero())
+                .ifPresent(wave ->
+                        warnings.add(
+                                "wave "
+                                        + wave.name()
+                                        + " has a query but no soak, so it passes on the old"
+                                        + " version's metrics; set a soak that is longer than the"
+                                        + " query's range"));
         return Review.allowedWithWarnings(List.copyOf(warnings));
     }
 
@@ -72,10 +83,8 @@ public final class QueryCheck implements AdmissionCheck {
                 String field = "spec.metrics[" + i + "]";
                 metrics.get(i).query().ifPresent(query -> queries.put(field, query));
             }
-        } else if (type.equals(ResourceType.PLACEMENT_POLICIES)
-                || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES)) {
-            ObjectFields.tryRead(object, RolloutRule::read)
-                    .flatMap(rule -> rule)
+        } else {
+            ruleOf(type, object)
                     .ifPresent(rule -> {
                         addGates("spec.rollout", rule.gates(), queries);
                         for (int i = 0; i < rule.waves().size(); i++) {
@@ -96,5 +105,18 @@ public final class QueryCheck implements AdmissionCheck {
                 queries.put(parent + ".gates[" + i + "].query", gates.get(i).queryFor("aWorkload"));
             }
         }
+    }
+
+    private static Optional<RolloutRule> ruleOf(ResourceType type, Document object) {
+        return type.equals(ResourceType.PLACEMENT_POLICIES)
+                        || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES)
+                ? ObjectFields.tryRead(object, RolloutRule::read).flatMap(rule -> rule)
+                : Optional.empty();
+    }
+
+    private static Optional<RolloutRule.Wave> firstGatedWave(RolloutRule rule) {
+        return rule.allWaves().stream()
+                .filter(wave -> rule.gatesOf(wave).stream().anyMatch(HealthGate::hasQuery))
+                .findFirst();
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @see <a href="https://prometheus.io/docs/prometheus/latest/querying/basics/">PromQL</a>
  */
 final class ScopedPromQl {
-    /** This also bounds the depth of the recursion. */
+    private static final int MAX_DEPTH = 32;
     private static final int MAX_CHARACTERS = 1_024;
 
     private static final int MAX_SCOPED_CHARACTERS = 16_384;
@@ -63,6 +63,7 @@ final class ScopedPromQl {
     private final String matchers;
     private final StringJoiner output = new StringJoiner(" ");
     private int position;
+    private int depth;
     private String lastToken = "";
 
     private ScopedPromQl(String text, String matchers) {
@@ -98,6 +99,8 @@ final class ScopedPromQl {
     }
 
     private void expression() {
+        depth++;
+        require(depth <= MAX_DEPTH, "fewer than " + MAX_DEPTH + " nested parentheses");
         operand();
         while (accept(COMPARISON) || accept(ARITHMETIC) || accept(SET_OPERATOR)) {
             if (accept(VECTOR_MATCHING)) {
@@ -108,6 +111,7 @@ final class ScopedPromQl {
             }
             operand();
         }
+        depth--;
     }
 
     private void operand() {

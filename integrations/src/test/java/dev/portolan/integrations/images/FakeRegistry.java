@@ -2,8 +2,8 @@ package dev.portolan.integrations.images;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -22,11 +22,15 @@ import java.security.Signature;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 import javax.net.ssl.SSLContext;
 
-/** A registry with the repository {@code shop/web}, bearer tokens and the referrers API. */
+/**
+ * A registry with the repository {@code shop/web}, bearer tokens and a referrers API with one entry
+ * on each page.
+ */
 final class FakeRegistry implements AutoCloseable {
     private static final String BUNDLE = "application/vnd.dev.sigstore.bundle.v0.3+json";
 
@@ -39,7 +43,7 @@ final class FakeRegistry implements AutoCloseable {
     /** The responses, by the path below the repository. */
     private final Map<String, String> content = new ConcurrentHashMap<>();
 
-    private final ListMultimap<String, Map<String, Object>> referrers = ArrayListMultimap.create();
+    private final Multiset<String> referrers = HashMultiset.create();
 
     FakeRegistry() throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -101,18 +105,12 @@ final class FakeRegistry implements AutoCloseable {
                                                         "digest",
                                                         store("blobs/", bundle)))))
                         .toString();
-        referrers.put(
-                digest,
-                Map.of(
-                        "digest",
-                        store("manifests/", manifest),
-                        "size",
-                        manifest.length(),
-                        "artifactType",
-                        BUNDLE));
         content.put(
-                "referrers/" + digest,
-                Json.tree(Map.of("schemaVersion", 2, "manifests", referrers.get(digest)))
+                "referrers/" + digest + "?" + referrers.add(digest, 1),
+                Json.tree(
+                                Map.of(
+                                        "manifests",
+                                        List.of(Map.of("digest", store("manifests/", manifest)))))
                         .toString());
     }
 
@@ -133,7 +131,15 @@ final class FakeRegistry implements AutoCloseable {
             respond(exchange, 401, "{}");
             return;
         }
-        String body = content.get(exchange.getRequestURI().getPath().replace("/v2/shop/web/", ""));
+        String path = exchange.getRequestURI().getPath().replace("/v2/shop/web/", "");
+        int page =
+                Integer.parseInt(
+                        Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "0"));
+        if (content.containsKey(path + "?" + (page + 1))) {
+            exchange.getResponseHeaders()
+                    .set("Link", "</v2/shop/web/" + path + "?" + (page + 1) + ">; rel=\"next\"");
+        }
+        String body = content.getOrDefault(path, content.get(path + "?" + page));
         respond(exchange, body == null ? 404 : 200, body == null ? "{}" : body);
     }
 

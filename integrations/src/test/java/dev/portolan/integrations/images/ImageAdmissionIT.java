@@ -140,33 +140,70 @@ class ImageAdmissionIT {
     }
 
     @Test
+    void anOlderWorkloadKeepsItsOverridesButGetsNoNewImages() {
+        policy("pin", "");
+        admission.validateChangedCopy(pod("old:1"), () -> pod("old:2"), pod("old:2"));
+        assertThatThrownBy(() ->
+                        admission.validateChangedCopy(
+                                pod("old:1"), () -> pod("old:2"), pod("evil:1")))
+                .hasMessageContaining("evil:1 has none of them");
+    }
+
+    @Test
+    void aTrialOfAStoredTemplateNeedsNoRegistry() {
+        policy("pin", "");
+        registry.close();
+        AdmissionRequest trial =
+                request(image, "")
+                        .withOperation(AdmissionRequest.Operation.CREATE)
+                        .withDryRun(true);
+        store.write(Write.create(trial.key(), pod(pinned)));
+
+        assertThat(admission.admit(trial).map(Document::wrap)).contains(pod(pinned));
+    }
+
+    @Test
+    void aDigestThatNoRegistryHasConfirmedOpensNoMirror() {
+        policy("pin", "");
+        String evil = "@sha256:" + "e".repeat(64);
+
+        assertThat(admit(image + evil, "")).contains("does not exist");
+        assertThat(admit("evil" + evil, "busybox" + evil))
+                .contains("is in none of the repositories");
+        assertThatThrownBy(() -> admission.validateCopy(pod("busybox" + evil), pod("evil" + evil)))
+                .hasMessageContaining("has none of them");
+    }
+
+    @Test
     void findsTheImagesOfCustomKindsAndVolumes() {
         assertThat(
                         ImageField.imagesIn(
                                 json("{'spec': {'workers': [{'initContainers': [{'image': 'a'}],"
-                                         + " 'volumes': [{'image': {'reference': 'b'}}]}]},"
-                                         + " 'status': {'containers': [{'image': 'c'}]}}")
+                                                + " 'volumes': [{'image': {'reference': 'b'}}]}]},"
+                                                + " 'status': {'containers': [{'image': 'c'}]}}")
                                         .node()))
                 .containsExactly("a", "b");
     }
 
+    private static AdmissionRequest request(String written, String old) {
+        ServedKind pods = KINDS.byType(ResourceType.PODS).orElseThrow();
+        return new AdmissionRequest(
+                AdmissionRequest.Operation.UPDATE,
+                KindConversion.of(pods),
+                "",
+                new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "web"),
+                UserIdentity.administrator("root"),
+                false,
+                NullNode::getInstance,
+                pod(written)::node,
+                pod(old)::node);
+    }
+
     /** Returns the stored image, or the error. */
     private String admit(String written, String old) {
-        ServedKind pods = KINDS.byType(ResourceType.PODS).orElseThrow();
-        var request =
-                new AdmissionRequest(
-                        AdmissionRequest.Operation.UPDATE,
-                        KindConversion.of(pods),
-                        "",
-                        new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "web"),
-                        UserIdentity.administrator("root"),
-                        false,
-                        NullNode::getInstance,
-                        pod(written)::node,
-                        pod(old)::node);
         try {
             return admission
-                    .admit(request)
+                    .admit(request(written, old))
                     .map(changed -> changed.at("/spec/containers/0/image").asText())
                     .orElse(written);
         } catch (ApiException e) {

@@ -170,7 +170,9 @@ class PrometheusMetricSourceIT {
         assertThat(answers)
                 .hasSizeGreaterThan(50)
                 .noneMatch(answer -> answer.matches(".*\\d{3}\\..*"));
-        assertThat(answer(query("", "(".repeat(1_024), "shop"))).contains("expected a metric");
+        assertThat(answer(query("", "(".repeat(1_024), "shop"))).contains("nested parentheses");
+        assertThat(answer(query("", "jobs{q='" + "a".repeat(1_000) + "'}", "shop")))
+                .contains("has no value");
         assertThat(answer(query("", "(".repeat(100_000), "shop"))).contains("at most 1024");
     }
 

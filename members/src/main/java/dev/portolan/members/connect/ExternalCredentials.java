@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Completes the members' Secrets that name a path in Vault. The values stay in this node's memory,
- * and the last ones remain in use while Vault fails. Thread-safe for different members.
+ * and the last ones remain in use while Vault fails or holds malformed ones. Thread-safe for
+ * different members.
  */
 public final class ExternalCredentials {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalCredentials.class);
@@ -61,8 +62,12 @@ public final class ExternalCredentials {
                             + " needs mode: Push, and a Secret in "
                             + Namespace.SYSTEM);
         }
-        var data = new SecretData(reference);
-        return data.with(read(member, data.value(PATH_KEY).orElse("").strip()))
+        return complete(reference, read(member, reference));
+    }
+
+    private static Document complete(Document reference, Map<String, String> values) {
+        return new SecretData(reference)
+                .with(values)
                 .edit(root -> root.withObject("/data").remove(PATH_KEY));
     }
 
@@ -70,9 +75,17 @@ public final class ExternalCredentials {
         lastReads.remove(MemberCluster.key(member));
     }
 
-    private Map<String, String> read(StoredObject member, String path) throws IOException {
+    private Map<String, String> read(StoredObject member, Document reference) throws IOException {
+        String path = new SecretData(reference).value(PATH_KEY).orElse("").strip();
         try {
             Map<String, String> values = new TreeMap<>(source.read(path));
+            if (MemberAccess.parse(
+                            MemberCluster.read(member.content()).spec(),
+                            complete(reference, values))
+                    instanceof MemberAccess.Unusable unusable) {
+                throw new IOException(
+                        "with the values of " + path + " in Vault, " + unusable.message());
+            }
             lastReads.put(member.key(), new LastRead(path, values, ""));
             return values;
         } catch (IOException e) {

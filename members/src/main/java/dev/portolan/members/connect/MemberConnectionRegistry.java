@@ -116,7 +116,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         try {
             reopenIfChanged(
                     name, member.content(), Optional.of(external.resolve(member, secret.get())));
-        } catch (IOException e) {
+        } catch (IOException | DocumentException e) {
             String message = String.valueOf(e.getMessage());
             replaceIfChanged(
                     name,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -44,6 +45,8 @@ class ExternalCredentialsTest {
         assertThat(token(Namespace.SYSTEM, "alpha")).contains("second");
         assertThat(reasons).containsExactly("CredentialsNotRefreshed");
         assertThatThrownBy(() -> token(Namespace.SYSTEM, "beta")).hasMessage("sealed");
+        tokens.put("alpha", "");
+        assertThat(token(Namespace.SYSTEM, "alpha")).contains("second");
     }
 
     @Test
@@ -57,7 +60,7 @@ class ExternalCredentialsTest {
                 StoredObject.derived(
                         MemberCluster.key(new ClusterName("alpha")),
                         Revision.ZERO,
-                        Document.empty());
+                        MemberClusterFixture.aCluster("alpha").document());
         Document reference =
                 SecretData.create(
                         new ResourceKey(ResourceType.SECRETS, namespace, "alpha"),

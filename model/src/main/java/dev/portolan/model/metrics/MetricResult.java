@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The outcome of a {@link MetricQuery}. */
 public sealed interface MetricResult {
-    /** At least one series. Those whose value is not a number are left out. */
+    /** The series, of which at least one is a number. */
     record Samples(List<Sample> samples) implements MetricResult {
         public Samples {
             samples = List.copyOf(samples);
@@ -15,5 +15,9 @@ public sealed interface MetricResult {
     record Unavailable(String reason) implements MetricResult {}
 
     /** The current value of a series. A label that the series lacks is empty. */
-    record Sample(String member, String pod, double value) {}
+    record Sample(String member, String pod, double value) {
+        public boolean isNumber() {
+            return !Double.isNaN(value);
+        }
+    }
 }

@@ -45,7 +45,9 @@ public record PrometheusServer(
     public static String requireLabel(String name) {
         if (!name.matches("[a-zA-Z_]\\w*")) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is no label name of Prometheus; use letters, digits and _");
+                    "\""
+                            + name
+                            + "\" is not a valid Prometheus label name; use letters, digits and _");
         }
         return name;
     }

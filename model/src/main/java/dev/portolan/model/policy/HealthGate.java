@@ -21,7 +21,7 @@ import java.util.Optional;
  * Thread-safe.
  *
  * @param expression a boolean CEL expression over {@code object}, the copy with its status. With a
- *     query, it is over {@code value}, that of each series
+ *     query, the variable is {@code value} instead
  * @param query a PromQL expression, or empty
  * @param server the PrometheusServer for the query; empty for the default
  */
@@ -59,7 +59,7 @@ public record HealthGate(String name, String expression, String query, String se
         return !query.isEmpty();
     }
 
-    /** Returns the query for the workload of a name. */
+    /** Returns the query for the named workload. */
     public MetricQuery queryFor(String workload) {
         return new MetricQuery(
                 server, query.replace("$workload", workload), LabelSelector.EVERYTHING);

@@ -32,9 +32,8 @@ final class NodeTopologies {
     private NodeTopologies() {}
 
     /**
-     * Returns empty if the node admits pods whatever their alignment, or pins no CPUs.
-     *
-     * @throws IllegalArgumentException if an amount is impossible
+     * Returns empty if the node admits pods whatever their alignment, or pins no CPUs. A node with
+     * an impossible amount gets no NUMA nodes, so only pods that pin CPUs avoid it.
      */
     static Optional<NumaTopology> read(Document object) {
         // Older exporters write one word, such as SingleNUMANodePodLevel.
@@ -62,8 +61,7 @@ final class NodeTopologies {
                                     .orElse(legacy.endsWith("PodLevel")),
                             isRestricted ? amounts(cpus, "capacity").max().orElse(0) : 0));
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new IllegalArgumentException(
-                    "NodeResourceTopology " + object.name() + ": " + e.getMessage(), e);
+            return Optional.of(new NumaTopology(List.of(), false, 0));
         }
     }
 

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 final class MemberJudge {
     private MemberJudge() {}
 
-    static MemberProgress next(MemberProgress member, MemberObservation seen, RolloutInput input) {
+    static MemberProgress next(
+            MemberProgress member, MemberObservation seen, Instant waveStart, RolloutInput input) {
         if (seen.version() != member.version()) {
             return member;
         }
@@ -24,6 +25,12 @@ final class MemberJudge {
             case BLOCKED -> member.enter(State.Blocked, seen.message(), now).withoutBaseline();
             case BROKEN -> member.enter(State.Failed, seen.message(), now);
             case OUTDATED -> notHealthy(member, seen, input);
+            // The deadline counts from the start of the wave, so neither a good value nor a gap
+            // extends it.
+            case REJECTED ->
+                    now.isBefore(waveStart.plus(input.rule().deadline()))
+                            ? withCurrentPods(member, seen, input)
+                            : member.enter(State.Failed, seen.message(), now);
             case UNHEALTHY, UNMEASURED, HEALTHY -> withCurrentPods(member, seen, input);
         };
     }
@@ -52,11 +59,13 @@ final class MemberJudge {
                     input.now());
         }
         if (seen.verdict() != MemberObservation.Verdict.UNHEALTHY) {
-            // An outage of the monitoring says nothing about the version, so no deadline runs.
+            // An outage of the monitoring says nothing about the version, so it only blocks.
             State state =
-                    seen.verdict() == MemberObservation.Verdict.HEALTHY
-                            ? State.Healthy
-                            : State.Blocked;
+                    switch (seen.verdict()) {
+                        case HEALTHY -> State.Healthy;
+                        case REJECTED -> State.Updating;
+                        default -> State.Blocked;
+                    };
             return member.enter(state, seen.message(), input.now())
                     .withBaseline(new Baseline(before, seen.replicas()));
         }

@@ -30,6 +30,8 @@ record MemberObservation(
         UNHEALTHY,
         /** The pods are healthy, but the query of a gate has no result. */
         UNMEASURED,
+        /** The pods are healthy, but a value of such a query does not pass. */
+        REJECTED,
         HEALTHY,
         /** The version's pods cannot start. */
         BROKEN
@@ -41,5 +43,12 @@ record MemberObservation(
 
     MemberObservation withVerdict(Verdict newVerdict, String reason) {
         return new MemberObservation(member, wave, version, newVerdict, reason, restarts, replicas);
+    }
+
+    /** Returns true if the pods are healthy, whatever the queries of gates say. */
+    boolean hasHealthyPodsOn(int assigned) {
+        return isHealthyOn(assigned)
+                || (version == assigned
+                        && (verdict == Verdict.UNMEASURED || verdict == Verdict.REJECTED));
     }
 }

@@ -34,9 +34,9 @@ final class QueryGates {
     /** Bounds the evaluations of a gate's expression. */
     private static final int MAX_SERIES = 100;
 
-    /** The verdicts of gates, from the one that prevails. */
+    /** The verdicts of gates, worst first. */
     private static final List<Verdict> PRECEDENCE =
-            List.of(Verdict.UNHEALTHY, Verdict.UNMEASURED, Verdict.UNOBSERVED, Verdict.HEALTHY);
+            List.of(Verdict.REJECTED, Verdict.UNMEASURED, Verdict.UNOBSERVED, Verdict.HEALTHY);
 
     private record Key(ClusterName member, int version, HealthGate gate) {}
 
@@ -138,12 +138,25 @@ final class QueryGates {
                                     + " has more than "
                                     + MAX_SERIES
                                     + " series; aggregate them");
-            case MetricResult.Samples(var samples) ->
-                    samples.stream()
-                            .flatMap(sample -> gate.objection(sample.value()).stream())
-                            .findFirst()
-                            .map(reason -> new Finding(Verdict.UNHEALTHY, reason))
-                            .orElse(new Finding(Verdict.HEALTHY, ""));
+            case MetricResult.Samples(var samples) -> evaluateAll(gate, samples);
         };
+    }
+
+    private static Finding evaluateAll(HealthGate gate, List<MetricResult.Sample> samples) {
+        Finding finding = new Finding(Verdict.HEALTHY, "");
+        for (MetricResult.Sample sample : samples) {
+            if (!sample.isNumber()) {
+                finding =
+                        new Finding(
+                                Verdict.UNMEASURED,
+                                "gate " + gate.name() + " has a value that is NaN");
+                continue;
+            }
+            Optional<String> objection = gate.objection(sample.value());
+            if (objection.isPresent()) {
+                return new Finding(Verdict.REJECTED, objection.get());
+            }
+        }
+        return finding;
     }
 }

@@ -308,12 +308,10 @@ final class RolloutDecider {
     private Rollout.Status toStatus(Rollout.Status before) {
         drained.retainAll(input.members().keySet());
         if (phase != Phase.Failed) {
-            // Without traffic, the query of a gate may never get a value.
+            // Without traffic, the query of a gate may never pass.
             members()
                     .filter(member ->
-                            isHealthy(member)
-                                    || input.observed(member.cluster()).verdict()
-                                            == MemberObservation.Verdict.UNMEASURED)
+                            input.observed(member.cluster()).hasHealthyPodsOn(member.version()))
                     .forEach(member -> drained.remove(member.cluster()));
         }
         Set<Integer> used =

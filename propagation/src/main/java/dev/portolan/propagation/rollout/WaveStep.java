@@ -91,8 +91,10 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
         }
 
         WaveStep judge(WaveStatus before) {
+            Instant start = before.startedAt().orElse(input.now());
             WaveStatus wave =
-                    before.withMembers(before.members().stream().map(this::judge).toList());
+                    before.withMembers(
+                            before.members().stream().map(member -> judge(member, start)).toList());
             List<MemberProgress> judged =
                     wave.members().stream().filter(member -> member.version() == target).toList();
             Optional<MemberProgress> failed = first(judged, MemberProgress.State.Failed::equals);
@@ -122,9 +124,9 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
                                     .min(Comparator.naturalOrder()));
         }
 
-        private MemberProgress judge(MemberProgress member) {
+        private MemberProgress judge(MemberProgress member, Instant start) {
             return member.version() == target
-                    ? MemberJudge.next(member, input.observed(member.cluster()), input)
+                    ? MemberJudge.next(member, input.observed(member.cluster()), start, input)
                     : member;
         }
 

@@ -64,13 +64,13 @@ class InventoryCollectorTest {
                     'topologyPolicies': ['SingleNUMANodePodLevel']                            | 3  | freeCpus=[0, 3], podScope=true, spanAbove=0
                     'attributes': [{'name': 'topologyManagerPolicy', 'value': 'best-effort'}] | 3  | numa=Optional.empty
                     'topologyPolicies': ['SingleNUMANodeContainerLevel']                      | 0  | numa=Optional.empty
-                    'topologyPolicies': ['Restricted']                                        | -1 | Quarantined[reason=NodeResourceTopology n1
+                    'topologyPolicies': ['Restricted']                                        | -1 | freeCpus=[],
                     """)
     void readsTheFreeCpusOfNumaNodes(String policy, int cpus, String expected) {
         putNode("n1", "8");
         String zone =
                 "{'name': 'node-%d', 'type': 'Node', 'resources': [{'name': 'cpu', 'capacity': 4,"
-                    + " 'allocatable': %d, 'available': '%2$d'}]}";
+                        + " 'allocatable': %d, 'available': '%2$d'}]}";
         put(
                 NodeTopologies.TYPE,
                 json(

@@ -78,6 +78,30 @@ class QueryGatesTest {
         assertThat(federation.images("web")).containsExactly("app:2", "app:1");
     }
 
+    @Test
+    void neitherAGoodValueNorAGapExtendsTheDeadline() {
+        measure(2);
+        after(10);
+        measure(0.5, Double.NaN);
+        assertThat(after(600)).contains("is NaN");
+        measure(0.5);
+        assertThat(after(10)).contains("soaks");
+        measure(2);
+        assertThat(after(10)).contains("has failed");
+    }
+
+    @Test
+    void aBadValueAfterScalingRestartsTheSoakTime() {
+        measure(0.5);
+        after(10);
+        measure(2);
+        federation.move("web", 3, 3);
+        federation.settle();
+        after(100);
+        measure(0.5);
+        assertThat(after(10)).contains("soaks");
+    }
+
     private void measure(double... values) {
         answer =
                 CompletableFuture.completedFuture(

@@ -108,7 +108,7 @@ final class FleetCapacity {
         }
     }
 
-    private static List<NodeShape> eligibleShapes(MemberNodes nodes, NodeConstraints constraints) {
+    static List<NodeShape> eligibleShapes(MemberNodes nodes, NodeConstraints constraints) {
         return nodes.pools().isEmpty()
                 ? nodes.shapes()
                 : nodes.shapes().stream()
@@ -226,13 +226,16 @@ final class FleetCapacity {
      * Returns how many fewer pods get aligned CPUs in a cluster if other workloads' pending pods
      * pin all that they request.
      */
-    long alignedPodsDisplacedBy(ResourceVector pending, int cluster, ResourceVector pod) {
-
+    long alignedPodsDisplacedBy(ResourceVector pending, int cluster) {
         long aligned =
                 alignedPods.subMap(firstShape[cluster], firstShape[cluster + 1]).entrySet().stream()
                         .mapToLong(shape -> (long) nodeCounts[shape.getKey()] * shape.getValue())
                         .sum();
-        return Math.min(aligned, pending.cpu().value() / Math.max(1, pod.cpu().value()));
+        return Math.min(
+                aligned,
+                Math.ceilDiv(
+                        pending.cpu().value() / 1000,
+                        constraints.exclusiveCpus().stream().mapToLong(Integer::longValue).sum()));
     }
 
     /**
@@ -247,9 +250,7 @@ final class FleetCapacity {
         double cpu = pending.cpu().value() / pods;
         double memory = pending.memory().value() / pods;
         double fitInGaps = 0;
-        if (constraints.needsAlignmentOn(shapes(cluster))) {
-            return 0; // See alignedPodsDisplacedBy.
-        }
+
         for (int s = firstShape[cluster]; s < firstShape[cluster + 1]; s++) {
             double ownPodsPerNode = Double.POSITIVE_INFINITY;
             for (int i = 0; i < requested.length; i++) {

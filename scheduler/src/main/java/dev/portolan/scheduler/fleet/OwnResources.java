@@ -1,9 +1,12 @@
 package dev.portolan.scheduler.fleet;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.workload.NodeConstraints;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -27,9 +30,8 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
                     // The victims' NUMA nodes are unknown, so evicting them may free no aligned
                     // CPUs.
                     if (index >= 0
-                            && !demands.on(index)
-                                    .nodeConstraints()
-                                    .needsAlignmentOn(fleet.member(index).status().nodeShapes())) {
+                            && !needsAlignment(
+                                    demands.on(index).nodeConstraints(), fleet.member(index))) {
                         add.accept(cluster, new OwnResources(freed, freed));
                     }
                 });
@@ -63,5 +65,11 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
 
     private OwnResources plus(OwnResources other) {
         return new OwnResources(reserved.plus(other.reserved), used.plus(other.used));
+    }
+
+    private static boolean needsAlignment(NodeConstraints constraints, MemberCluster member) {
+        return !constraints.exclusiveCpus().isEmpty()
+                && constraints.needsAlignmentOn(
+                        FleetCapacity.eligibleShapes(MemberNodes.existing(member), constraints));
     }
 }

@@ -82,14 +82,15 @@ final class PodFit {
             return;
         }
         long[] onNodes = capacity.podsFittingOnNodes(requested, amounts);
-        for (int c = 0;
-                c < onNodes.length && !capacity.constraints().exclusiveCpus().isEmpty();
-                c++) {
-            onNodes[c] =
-                    Math.max(
-                            0,
-                            onNodes[c]
-                                    - capacity.alignedPodsDisplacedBy(pendingOfOthers(c), c, pod));
+        if (!capacity.constraints().exclusiveCpus().isEmpty()) {
+            Arrays.setAll(
+                    onNodes,
+                    c ->
+                            Math.max(
+                                    0,
+                                    onNodes[c]
+                                            - capacity.alignedPodsDisplacedBy(
+                                                    pendingOfOthers(c), c)));
         }
         ownResources.forEach((c, ownOnCluster) -> {
             if (!ownOnCluster.used().equals(ResourceVector.ZERO)) {
@@ -102,7 +103,9 @@ final class PodFit {
                 inTotal = Math.min(inTotal, available[i][c] / amounts[i]);
             }
             ResourceVector pendingOfOthers = pendingOfOthers(c);
-            if (onNodes[c] > 0 && pendingOfOthers.pods() > 0) {
+            if (onNodes[c] > 0
+                    && pendingOfOthers.pods() > 0
+                    && !capacity.constraints().needsAlignmentOn(capacity.shapes(c))) {
                 onNodes[c] -= capacity.podsDisplacedBy(pendingOfOthers, c, requested, amounts);
             }
             maxPods[c] = Math.clamp(Math.min(onNodes[c], (long) inTotal), 0, Integer.MAX_VALUE);
@@ -261,16 +264,22 @@ final class PodFit {
                         .filter(shape -> shape.free().covers(pod))
                         .toList();
         if (capacity.constraints().needsAlignmentOn(withRoom)) {
-            return "a pod needs %s exclusive CPUs that are aligned with a NUMA node, but before reservations the NUMA nodes of %s have %s free"
-                    .formatted(
-                            Joiner.on(" + ").join(capacity.constraints().exclusiveCpus()),
-                            name,
-                            MessageText.list(
-                                    withRoom.stream()
-                                            .flatMap(shape -> shape.numa().stream())
-                                            .flatMap(numa -> numa.freeCpus().stream())
-                                            .sorted(Comparator.reverseOrder())
-                                            .toList()));
+            List<Integer> free =
+                    withRoom.stream()
+                            .flatMap(shape -> shape.numa().stream())
+                            .flatMap(numa -> numa.freeCpus().stream())
+                            .sorted(Comparator.reverseOrder())
+                            .toList();
+            return "a pod needs "
+                    + Joiner.on(" + ").join(capacity.constraints().exclusiveCpus())
+                    + " exclusive CPUs that are aligned with a NUMA node, but "
+                    + (free.isEmpty()
+                            ? "the NodeResourceTopologies of " + name + " have impossible amounts"
+                            : "before reservations the NUMA nodes of "
+                                    + name
+                                    + " have "
+                                    + MessageText.list(free)
+                                    + " free");
         }
         ResourceVector largest = ResourceVector.ZERO;
         for (NodeShape shape : capacity.shapes(cluster)) {

@@ -6,6 +6,7 @@ import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.model.resource.Document;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** An admission step from another module, which runs after the mutating webhooks. Thread-safe. */
 public interface AdmissionPlugin {
@@ -22,10 +23,19 @@ public interface AdmissionPlugin {
     }
 
     /**
-     * Checks the copy that overrides make of an admitted template. A failover waits for this, so it
-     * must call no server.
+     * Checks the copy that overrides make of an admitted template, before a member gets it. A
+     * failover waits for this, so it must call no server.
      *
      * @throws dev.portolan.api.protocol.ApiException if the copy is denied
      */
     default void validateCopy(Document template, Document copy) {}
+
+    /**
+     * Checks such a copy when a template or an override is written.
+     *
+     * @param previous the member's copy before the write, or else the template
+     * @throws dev.portolan.api.protocol.ApiException if the copy is denied
+     */
+    default void validateChangedCopy(
+            Document template, Supplier<Document> previous, Document copy) {}
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -71,6 +72,7 @@ final class OverriddenCopyCheck implements CopyAdmission {
             return Optional.empty();
         }
         return exceedsAuthors(kind, template, copy, overrides, member)
+                .or(() -> refusal(() -> dynamic.plugin().validateCopy(template, copy)))
                 .or(() ->
                         overrides.authors().values().stream()
                                 .distinct()
@@ -102,8 +104,12 @@ final class OverriddenCopyCheck implements CopyAdmission {
         return refusal(() -> validate(user, kind, template, copy));
     }
 
+    Optional<String> pluginDenial(Document template, Supplier<Document> previous, Document copy) {
+        return refusal(() -> dynamic.plugin().validateChangedCopy(template, previous, copy));
+    }
+
     private void validate(UserIdentity user, ServedKind kind, Document template, Document copy) {
-        dynamic.plugin().validateCopy(template, copy);
+
         if (dynamic.validatesAnything()) {
             dynamic.validate(
                     dryRunCreate(user, kind, copy),

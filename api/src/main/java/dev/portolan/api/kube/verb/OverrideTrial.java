@@ -58,6 +58,14 @@ final class OverrideTrial {
             return placing.map(Placing::policy);
         }
 
+        /** Returns a member's copy, or the object itself if the rules fail. */
+        Document copyFor(MemberCluster member) {
+            return overrides().apply(object, member)
+                            instanceof OverrideResult.Applied(Document copy)
+                    ? copy
+                    : object;
+        }
+
         Overrides overrides() {
             return others.after(
                     placing.map(found -> found.overridesFor(object)).orElse(Overrides.NONE),
@@ -167,7 +175,14 @@ final class OverrideTrial {
                                                 .stream())
                                 .findFirst()
                                 .or(() ->
-                                        check.policyDenial(request.caller(), kind, template, copy));
+                                        check.policyDenial(request.caller(), kind, template, copy))
+                                .or(() ->
+                                        check.pluginDenial(
+                                                template,
+                                                () ->
+                                                        before.map(old -> old.copyFor(member))
+                                                                .orElse(template),
+                                                copy));
         if (result instanceof OverrideResult.Applied && problem(result, denial).isPresent()) {
             throw refusal(subject, blame(template, member, rules, denial));
         }

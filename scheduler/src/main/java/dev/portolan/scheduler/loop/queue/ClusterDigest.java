@@ -7,7 +7,6 @@ import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodeGroup;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
-import dev.portolan.model.cluster.NumaTopology;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 
@@ -25,8 +24,8 @@ import java.util.TreeMap;
  * compares digests instead of raw status reports, so that measurement jitter does not trigger
  * rescheduling.
  *
- * @param freeTenths free capacity by resource, in tenths of the allocatable amount; extra entries
- *     hold total CPU and memory, and the free CPUs of NUMA nodes
+ * @param freeTenths free capacity by resource, in tenths of the allocatable amount; two extra
+ *     entries hold total CPU and memory
  * @param latencyMillis round-trip times to other members; a value is updated only if it changes by
  *     more than both 20% and 2 ms
  */
@@ -120,12 +119,6 @@ record ClusterDigest(
                     Math.ceilDiv(
                             CAPACITY_BUCKETS * free.amount(resource),
                             Math.max(1, allocatable.amount(resource))));
-        }
-        for (NodeShape shape : member.status().nodeShapes()) {
-            for (int cpus : shape.numa().map(NumaTopology::freeCpus).orElse(List.of())) {
-                tenths.merge("aligned cpus", (long) cpus * shape.count(), Long::sum);
-                tenths.merge("largest NUMA node", (long) cpus, Math::max);
-            }
         }
         tenths.put("total cpu", allocatable.cpu().value());
         tenths.put("total memory", allocatable.memory().value());
