@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.workload.ImageReference;
 
 import java.util.List;
 import java.util.function.Consumer;

@@ -63,6 +63,8 @@ class CommandConventionsTest {
                         "encryption add-key",
                         "encryption remove-key",
                         "encryption status",
+                        "encryption unwrap",
+                        "encryption wrap",
                         "explain",
                         "nodes",
                         "policy suggest",

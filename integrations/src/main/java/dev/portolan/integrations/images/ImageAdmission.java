@@ -16,6 +16,7 @@ import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.OutboundHttp;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.KindLookup;
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -24,7 +25,6 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.workload.ImageReference;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.hash.Hashing;
 
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.object.Base64Text;
-import dev.portolan.model.workload.ImageReference;
 
 import land.oras.ContainerRef;
 import land.oras.auth.AuthProvider;

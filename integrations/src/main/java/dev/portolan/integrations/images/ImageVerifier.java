@@ -4,12 +4,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.workload.ImageReference;
 
 import java.io.IOException;
 import java.time.InstantSource;

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.workload.ImageReference;
 
 import java.util.ArrayList;
 import java.util.List;

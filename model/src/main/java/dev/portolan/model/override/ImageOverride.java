@@ -2,7 +2,7 @@ package dev.portolan.model.override;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.workload.ImageReference;
+import dev.portolan.model.net.ImageReference;
 
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,11 +1,11 @@
 package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.SecretReference;
+import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.LabelSelector;
-import dev.portolan.model.workload.ImageReference;
 
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;

@@ -1,4 +1,4 @@
-package dev.portolan.model.workload;
+package dev.portolan.model.net;
 
 import java.util.List;
 import java.util.Optional;
