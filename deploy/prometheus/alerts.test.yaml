@@ -312,3 +312,11 @@ tests:
             exp_annotations:
               summary: "Prometheus reaches no Portolan control node of job portolan-eu."
               runbook_url: https://docs.example.org/runbooks/PortolanDown.md
+  - interval: 1m
+    input_series:
+      - {series: 'portolan_vault_healthy{instance="a"}', values: 1 0x9}
+      - {series: 'portolan_vault_healthy{instance="b"}', values: 1 0 1x8}
+    alert_rule_test:
+      - {alertname: PortolanVaultUnavailable, eval_time: 4m}
+      - {alertname: PortolanVaultUnavailable, eval_time: 8m, exp_alerts: [{exp_labels: {severity: warning, instance: a},
+          exp_annotations: {summary: "a cannot use Vault.", runbook_url: deploy/prometheus/runbooks/PortolanVaultUnavailable.md}}]}

@@ -270,3 +270,12 @@ groups:
         annotations:
           summary: "The control cluster cannot use the BackupLocation {{ $labels.location }}."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanBackupLocationFailing.md'
+  - name: portolan-integrations
+    rules:
+      - alert: PortolanVaultUnavailable
+        expr: portolan_vault_healthy == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use Vault."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanVaultUnavailable.md'

@@ -105,7 +105,9 @@ test("a member draws its trend", async () => {
   const filling = await open(await admin.link());
   const history = [2, 1, 0].map((days) => ({ epochSeconds: Date.now() / 1000 - days * 86_400, share: 0.8 }));
   const trends = [{ name: "cpu", history, growthPerDay: 0.02, daysLeft: 9.6 }];
-  await filling.route(/trends\?member=gcp-london/, (route) => route.fulfill({ json: { trends } }));
+  await filling.route(/trends\?member=gcp-london/, async (route) =>
+    route.fulfill({ response: await route.fetch(), json: { trends } }),
+  );
   await filling.getByRole("button", { name: "gcp-london" }).click();
   await filling.getByRole("img", { name: "cpu: 80% in use, full in about 10 days" }).waitFor();
   await filling.close();

@@ -130,7 +130,9 @@ function Loss({ name, changes }: { name: string; changes: Change[] }) {
           {
             title: "Workload",
             cell: ({ workload }) => (
-              <span title={`${workloadName(workload)} in ${workload.namespace}`}>{workload.name}</span>
+              <span title={`${workloadName(workload)} in ${workload.namespace}`}>
+                {workload.name} <small>{workload.namespace}</small>
+              </span>
             ),
             class: "name",
           },
@@ -138,7 +140,11 @@ function Loss({ name, changes }: { name: string; changes: Change[] }) {
             title: "New replicas in",
             cell: (change) => (
               <>
-                {(gains(change).length > 0 || !stuck(change)) && <Shares shares={gains(change)} />}
+                {gains(change).length > 0 ? (
+                  <Shares shares={gains(change)} />
+                ) : (
+                  !stuck(change) && <span class="muted">none needed</span>
+                )}
                 {stuck(change) > 0 && (
                   <div>
                     <Status tone="bad" label={`${stuck(change)} without a place`} /> <small>{change.reason}</small>

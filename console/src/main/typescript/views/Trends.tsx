@@ -12,7 +12,7 @@ const POLL_MILLIS = 300_000;
 /** The history and forecast of a member's capacity or an application's claims; nothing without recorded series. */
 export function Trends({ of }: { of: Record<string, string> }) {
   const { data, error } = useQuery<{ trends: Trend[] }>(url("portolan/v1/trends", of), "", POLL_MILLIS);
-  if (error ? error.code === 403 : !data?.trends.length) return null;
+  if (!error && !data?.trends.length) return null;
   return (
     <Section title="Trend" note="share of the capacity">
       <LoadState loaded={data} error={error} />

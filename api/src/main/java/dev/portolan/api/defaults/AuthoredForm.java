@@ -78,8 +78,13 @@ public final class AuthoredForm {
     private static JsonNode authored(Schema schema, Versions value) {
         JsonNode edited = value.edited();
         if (edited.isMissingNode() || edited.isNull()) {
-            // The served form omits empty values, so their absence is no removal.
-            return value.served().isMissingNode() ? value.stored() : MISSING;
+            // The served form omits empty values, so their absence is no removal. Nor is that of an
+            // object which an apply has emptied of its defaults, and which the client still names.
+            boolean isStillEmpty =
+                    value.stored().isObject()
+                            && value.stored().isEmpty()
+                            && value.stored().equals(value.explicit());
+            return value.served().isMissingNode() || isStillEmpty ? value.stored() : MISSING;
         }
         if (value.explicit().isMissingNode() && edited.equals(value.served())) {
             return value.stored();

@@ -15,6 +15,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +118,12 @@ public final class OutboundHttp {
                 return "no response within " + timeout.toSeconds() + " s";
             }
             if (cause instanceof ConnectException) {
-                return "cannot connect";
+                return Throwables.getRootCause(cause) instanceof UnresolvedAddressException
+                        ? "the host is unknown"
+                        : "cannot connect";
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return "the server's certificate is not trusted; set caBundle, or for Vault caFile";
             }
         }
         Throwable root = Throwables.getRootCause(failure);

@@ -3,8 +3,14 @@ package dev.portolan.api.kube;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.defaults.AuthoredForm;
+import dev.portolan.api.defaults.KindDefaults;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -18,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Checks what is stored, and so propagated, when clients work on objects with defaults. */
 class AuthoredFormTest {
@@ -54,6 +61,23 @@ class AuthoredFormTest {
         assertThat(served.at("/spec/template/spec/containers/0/resources/limits/cpu").asText())
                 .isEqualTo("500m");
         assertThat(storedSpec(ResourceType.DEPLOYMENTS)).isEqualTo(Document.parse(SPEC).node());
+    }
+
+    @Test
+    void anEmptyObjectStaysWhenItsDefaultsLoseTheirOwner() {
+        String manifest =
+                "{apiVersion: apps/v1, kind: Deployment, spec: "
+                        + SPEC.replaceFirst("\\{", "{strategy: {}, ")
+                        + "}";
+        apply(WEB, manifest);
+        JsonNode stored = storedSpec(ResourceType.DEPLOYMENTS);
+        Document document = Json.document(Map.of("spec", stored));
+        ServedKind kind = KindRegistry.federation().byType(ResourceType.DEPLOYMENTS).orElseThrow();
+        ObjectNode pruned = KindDefaults.served(kind, document).mutableCopy();
+        pruned.withObject("/spec").remove("strategy");
+
+        assertThat(AuthoredForm.of(kind, document, pruned, document.node()).at("/spec/strategy"))
+                .hasToString("{}");
     }
 
     @Test

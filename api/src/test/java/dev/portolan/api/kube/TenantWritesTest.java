@@ -436,6 +436,35 @@ final class TenantWritesTest {
         api.expect(403, "edda", "PATCH", members + "/fra", annotation("reserved-until"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "prometheusservers | 'url':'https://%s.example'",
+                "imagepolicies | 'repositories':['%s.example']"
+            })
+    void permissionToPatchAnIntegrationDoesNotExposeItsCredentials(
+            String plural, String destination) {
+        String path = "/apis/portolan.dev/v1alpha1/" + plural;
+        api.expect(
+                201,
+                "root",
+                "POST",
+                path,
+                "{'metadata':{'name':'a'},'spec':{"
+                        + destination.formatted("ours")
+                        + ",'credentialsRef':{'namespace':'portolan-system','name':'a'}}}");
+        grant("edda", "patch", plural, RBAC + "clusterrolebindings");
+        api.expect(200, "edda", "PATCH", path + "/a", "{'metadata':{'labels':{'a':'b'}}}");
+        api.expect(
+                403,
+                "edda",
+                "PATCH",
+                path + "/a",
+                "{'spec':{" + destination.formatted("edda") + "}}");
+    }
+
     @Test
     void aPriorityClassNeedsTheVerbUse() {
         String jobs = "/apis/batch/v1/namespaces/default/jobs";

@@ -100,7 +100,18 @@ class ImagePolicyIT {
 
     @AfterAll
     void cleanUp() {
-        control.run("delete", "imagepolicy", namespace.name());
+        assertThat(
+                        control.attempt(
+                                        "patch",
+                                        "imagepolicy",
+                                        namespace.name(),
+                                        "--type=merge",
+                                        "-p",
+                                        "spec: {namespaceSelector: {matchLabels: {typo: x}}}")
+                                .err())
+                .contains("selects no namespace yet");
+        assertThat(control.attempt("delete", "imagepolicy", namespace.name()).err())
+                .contains("mode: Report keeps them");
         namespace.delete();
     }
 

@@ -75,13 +75,14 @@ class PromQlIT {
         programs.write(
                 "prometheus.yml",
                 "scrape_configs: [{job_name: pods, scrape_interval: 1s, file_sd_configs: [{files:"
-                    + " [pods.json], refresh_interval: 1s}]}]");
+                        + " [pods.json], refresh_interval: 1s}]}]");
         prometheus =
                 programs.start(
                         "prometheus --config.file=prometheus.yml --storage.tsdb.path=series"
                                 + " --web.listen-address=127.0.0.1:19092");
         eventually(() -> programs.run("curl -f 127.0.0.1:19092/-/ready"));
         control.apply(SERVER.formatted(19092));
+        control.run("wait", "--for=condition=Ready", "prometheusserver/default");
     }
 
     @AfterAll
@@ -114,6 +115,9 @@ class PromQlIT {
         programs.run("kill -STOP " + prometheus.pid());
         autoscale(5, external.formatted("queue"));
         awaitAutoscaler(5, "no response within 5 s");
+        eventually(() ->
+                assertThat(control.run("get", "prometheusservers"))
+                        .contains("False", "no response"));
         programs.run("kill -CONT " + prometheus.pid());
         awaitAutoscaler(2, "external metric queue");
 
@@ -125,6 +129,8 @@ class PromQlIT {
                                         "query.portolan.dev/queue=max(jobs")
                                 .err())
                 .contains("spec.metrics[0]", "at character 9");
+        assertThat(control.attempt("annotate", "hpa/worker", "query.portolan.dev/typo=jobs").err())
+                .contains("query.portolan.dev/typo names no metric");
     }
 
     @Test

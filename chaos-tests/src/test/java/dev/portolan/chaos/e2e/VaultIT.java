@@ -152,7 +152,9 @@ class VaultIT {
         storeToken(inBeta, "second");
         propagate("rotated");
 
+        awaitHealth(1);
         programs.run("vault operator seal");
+        awaitHealth(0);
         eventually(() ->
                 assertThat(control.run("get", "events", "-A"))
                         .contains("Vault is sealed; the last credentials stay in use"));
@@ -171,6 +173,20 @@ class VaultIT {
         federation.lab(withSettings("restart"));
         propagate("unsealed");
         assertThat(control.field("secrets", "{..data.value}").split(" ", -1)).hasSize(5);
+
+        // Without the transit key, a node starts beside a sealed Vault, and beta keeps its objects.
+        federation.portolan(withSettings("encryption", "unwrap", KEYS.toString())).success();
+        settings = settings.subList(0, settings.size() - 2);
+        programs.run("vault operator seal");
+        federation.lab(withSettings("restart"));
+        eventually(() ->
+                assertThat(control.field("membercluster/beta", "{.status.conditions}"))
+                        .contains("Vault is sealed"));
+        awaitHealth(0);
+        assertThat(federation.condition("beta", "Serving")).doesNotContain("False");
+        programs.run("vault operator unseal " + unsealKey);
+        awaitHealth(1);
+        propagate("at-last");
     }
 
     /** Stores a token that is valid for as long as a Secret exists in the member. */
@@ -200,5 +216,11 @@ class VaultIT {
 
     private String[] withSettings(String... arguments) {
         return Stream.concat(Stream.of(arguments), settings.stream()).toArray(String[]::new);
+    }
+
+    private void awaitHealth(int value) {
+        eventually(() ->
+                assertThat(control.run("get", "--raw", "/metrics"))
+                        .contains("\nportolan_vault_healthy " + value + ".0"));
     }
 }

@@ -38,7 +38,8 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                     DoctorFinding.failed(
                             "connection",
                             message,
-                            "restore the connection, or remove the member with `portolan unjoin "
+                            "restore the connection or the credentials, or remove the member with"
+                                + " `portolan unjoin "
                                     + member.name()
                                     + "`"));
         }

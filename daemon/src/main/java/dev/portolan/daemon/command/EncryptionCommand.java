@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.InputFile;
 import dev.portolan.cli.command.ControlAccessOptions;
 import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.control.store.encryption.EncryptionStatus;
@@ -92,6 +93,9 @@ public final class EncryptionCommand {
             @Mixin SettingsOptions settings)
             throws IOException {
 
+        if (InputFile.read(file).startsWith(KeyWrapper.PREFIX)) {
+            throw new ClientException(file + " is encrypted already");
+        }
         PrivateFiles.write(file, wrapped(file, settings).encode(KeyFile.plaintext(file).read()));
         output.print(
                 Map.of("file", file.toString()),

@@ -149,7 +149,7 @@ public final class InitCommand implements Callable<Integer> {
           %2$s: the certificate authority, the key that encrypts Secrets, and the administrator's token
           %3$s: the administrator's kubeconfig
 
-        Keep a copy of %2$s. You cannot restore a backup without it.
+        Keep a copy of %2$s. You cannot restore a backup without it, nor without a vault.transitKey that you have set.
 
         Next, start the node:
           portolan daemon --config %1$s

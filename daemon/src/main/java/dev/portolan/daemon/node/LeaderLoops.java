@@ -16,6 +16,7 @@ import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.integrations.alerts.AlertController;
 import dev.portolan.integrations.prometheus.PrometheusMetricSource;
+import dev.portolan.integrations.prometheus.PrometheusProbe;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.pull.AgentTunnels;
@@ -249,6 +250,7 @@ final class LeaderLoops implements AutoCloseable {
                         store, api.router(), api.kinds(), events, clock, environment.random()));
         controllers.add(KubeFedController.of(store, api.router(), api.kinds(), events, clock));
         controllers.add(autoscaling(members, api));
+        controllers.add(PrometheusProbe.of(store, clock));
         controllers.add(
                 AlertController.of(
                         store, events, clock, ports.config().alerts().maxMembersPercent()));

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The parts of a control node behind its servers: the replicated store, the scheduler and the
@@ -67,7 +69,11 @@ record NodeCore(
                 "key-rotation",
                 ControllerRuntime.start(
                         telemetry.controllerPorts().onEveryNode(),
-                        control.keyRotation().map(KeyRotationController::of).stream().toList()));
+                        Stream.of(
+                                        control.keyRotation().map(KeyRotationController::of),
+                                        VaultWiring.probe(config, telemetry.registry()))
+                                .flatMap(Optional::stream)
+                                .toList()));
         QuotaEnforcer quota =
                 StorageQuotas.enforce(config.storage(), control, telemetry.clientStore());
         SchedulingLoopDriver placement =

@@ -2,9 +2,14 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
+import dev.portolan.controller.Controller;
 import dev.portolan.integrations.vault.VaultClient;
+import dev.portolan.integrations.vault.VaultProbe;
 import dev.portolan.model.cluster.ExternalSecretSource;
 import dev.portolan.model.control.KeyWrapper;
+import dev.portolan.model.resource.ResourceKey;
+
+import io.micrometer.core.instrument.MeterRegistry;
 
 import java.util.Optional;
 
@@ -24,6 +29,17 @@ public final class VaultWiring {
                 .vault()
                 .<ExternalSecretSource>map(VaultWiring::client)
                 .orElse(ExternalSecretSource.NONE);
+    }
+
+    static Optional<Controller<ResourceKey>> probe(PortolanConfig config, MeterRegistry registry) {
+        return config.security()
+                .vault()
+                .map(vault ->
+                        VaultProbe.of(
+                                vault.transitKey().isPresent()
+                                        ? () -> EncryptionKeyFile.of(config).read()
+                                        : client(vault)::checkToken,
+                                registry));
     }
 
     private static VaultClient client(SecurityConfig.Vault vault) {

@@ -168,7 +168,8 @@ class OutageAlertsIT {
                             .isEmpty();
                 });
         var expected = new TreeMap<>(MonitoringFiles.documented());
-        // The demo has no admission policy, webhook, audit log, bucket, dnstap or rate limit.
+        // The demo has no admission policy, webhook, audit log, bucket, Vault, dnstap or rate
+        // limit.
         expected.keySet()
                 .removeAll(
                         Set.of(
@@ -178,6 +179,7 @@ class OutageAlertsIT {
                                 "portolan_backup_last_control_timestamp_seconds",
                                 "portolan_backup_location_healthy",
                                 "portolan_dr_backed_up",
+                                "portolan_vault_healthy",
                                 "portolan_dr_last_backup_timestamp_seconds",
                                 "portolan_dns_dnstap_dropped_total",
                                 "portolan_dns_udp_limited_total"));

@@ -1,5 +1,7 @@
 package dev.portolan.integrations.alerts;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
 import dev.portolan.api.access.RbacAuthorizer;
@@ -17,6 +19,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
@@ -25,9 +28,13 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +46,7 @@ import java.util.stream.Collectors;
  * verb {@code alert} on each member whose alerts change. Thread-safe.
  */
 public final class AlertWebhook {
+    private static final Logger LOG = LoggerFactory.getLogger(AlertWebhook.class);
     private static final String PATH = "/portolan/v1/alerts";
     private static final int MAX_ATTEMPTS = 5;
 
@@ -115,8 +123,15 @@ public final class AlertWebhook {
                 rbac.require(
                         caller,
                         AccessRequest.Resource.of("alert", MemberCluster.key(entry.member()))));
-        if (FiringAlerts.matchesByMember(notification, policy).keySet().stream()
-                .anyMatch(name -> ClusterName.tryParse(name).filter(members::contains).isEmpty())) {
+        Map<String, String> unknown =
+                Maps.filterKeys(
+                        FiringAlerts.matchesByMember(notification, policy),
+                        name -> ClusterName.tryParse(name).filter(members::contains).isEmpty());
+        if (!unknown.isEmpty()) {
+            LOG.warn(
+                    "event=alert-ignored policy={} alerts={}",
+                    policy.name(),
+                    TextNode.valueOf(MessageText.abbreviate(MessageText.pairs(unknown))));
             // The text quotes nothing from the alert, so that a storm is one event with a count.
             events.record(
                     stored,

@@ -17,6 +17,7 @@ import dev.portolan.api.protocol.OutboundHttp;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.model.net.ImageReference;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -59,6 +60,9 @@ public final class ImageAdmission implements AdmissionPlugin {
 
     @Override
     public Optional<ObjectNode> admit(AdmissionRequest request) {
+        if (request.key().type().equals(ResourceType.IMAGE_POLICIES)) {
+            warningAbout(request.object().get()).ifPresent(ResponseWarnings::add);
+        }
         List<ImagePolicy> policies = policiesOf(request.key().namespace());
         // The patches of Portolan's own policies count through the copies that they make.
         if (policies.isEmpty()
@@ -86,6 +90,27 @@ public final class ImageAdmission implements AdmissionPlugin {
         ImageField.in(changed)
                 .forEach(field -> field.set(pinned.getOrDefault(field.image(), field.image())));
         return changed.equals(object) ? Optional.empty() : Optional.of(changed);
+    }
+
+    /** Returns the warning for the new state of a policy, which is a null node after a deletion. */
+    private Optional<String> warningAbout(JsonNode written) {
+        if (!(written instanceof ObjectNode object)) {
+            return Optional.of(
+                    "without an ImagePolicy, the next apply removes a workload's digests and"
+                        + " restarts its pods; mode: Report keeps them");
+        }
+        List<StoredObject> namespaces =
+                context.store()
+                        .list(ResourceType.NAMESPACES, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items();
+        return ObjectFields.tryRead(Document.copyOf(object), ImagePolicy::read)
+                .map(policy -> policy.spec().namespaceSelector())
+                .filter(selector ->
+                        namespaces.stream()
+                                .noneMatch(namespace ->
+                                        selector.matches(namespace.content().labels())))
+                .map(selector ->
+                        "spec.namespaceSelector selects no namespace yet: " + selector.display());
     }
 
     /** KubeFed's admission tries each copy of a stored template as a creation. */
@@ -219,6 +244,7 @@ public final class ImageAdmission implements AdmissionPlugin {
                             (image, check) ->
                                     approved(
                                             image,
+                                            policies,
                                             check,
                                             TIMEOUT.minusSeconds(elapsed.elapsed().toSeconds()))));
         } finally {
@@ -227,7 +253,10 @@ public final class ImageAdmission implements AdmissionPlugin {
     }
 
     private static String approved(
-            String image, Future<ImageVerifier.Verdict> check, Duration timeout) {
+            String image,
+            List<ImagePolicy> policies,
+            Future<ImageVerifier.Verdict> check,
+            Duration timeout) {
         try {
             return switch (OutboundHttp.waitFor(check, timeout)) {
                 case ImageVerifier.Approved(String pinned) -> pinned;
@@ -242,7 +271,8 @@ public final class ImageAdmission implements AdmissionPlugin {
                             + image
                             + " cannot be checked in its registry: "
                             + e.getMessage()
-                            + "; try again, or correct the ImagePolicy");
+                            + "; try again, or correct ImagePolicy "
+                            + ImageVerifier.namesOf(policies));
         }
     }
 

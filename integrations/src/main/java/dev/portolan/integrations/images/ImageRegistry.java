@@ -179,17 +179,21 @@ final class ImageRegistry {
         }
     }
 
-    private static <T> T bodyOf(HttpClient.ResponseWrapper<T> response) {
+    private <T> T bodyOf(HttpClient.ResponseWrapper<T> response) {
         if (response.statusCode() != 200) {
             throw failure(response.statusCode());
         }
         return response.response();
     }
 
-    private static OrasException failure(int status) {
+    private OrasException failure(int status) {
+        String credentials =
+                login instanceof NoAuthProvider
+                        ? "; no credentialsRef has a login for this host"
+                        : "; the login from credentialsRef was sent";
         return new OrasException(
                 status == 401 || status == 403
-                        ? "access is denied, or the repository does not exist"
+                        ? "access is denied, or the repository does not exist" + credentials
                         : "the response has the status " + status);
     }
 

@@ -97,7 +97,11 @@ record PrometheusClient(PrometheusServer server, ResourceStore store) {
                             .orElse(
                                     "the response has the status "
                                             + response.statusCode()
-                                            + " and no result"));
+                                            + " and no result; check "
+                                            + (response.statusCode() == 401
+                                                            || response.statusCode() == 403
+                                                    ? "spec.credentialsRef"
+                                                    : "the scheme and path of spec.url")));
         }
         // Thanos and remote reads warn of a partial result, which would understate the load.
         if (body.items("warnings").stream()

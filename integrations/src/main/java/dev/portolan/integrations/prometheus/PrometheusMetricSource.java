@@ -81,7 +81,12 @@ public final class PrometheusMetricSource implements MetricSource {
                             .map(series -> sampleOf(series, memberLabel))
                             .toList();
             return samples.stream().noneMatch(MetricResult.Sample::isNumber)
-                    ? unavailable(query, "the query has no value for " + MessageText.pairs(scope))
+                    ? unavailable(
+                            query,
+                            "the query has no value for "
+                                    + MessageText.pairs(scope)
+                                    + ": "
+                                    + query.expression())
                     : new MetricResult.Samples(samples);
         } catch (IOException | RuntimeException e) {
             return unavailable(query, String.valueOf(e.getMessage()));

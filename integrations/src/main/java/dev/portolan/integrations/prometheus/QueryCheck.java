@@ -41,6 +41,12 @@ public final class QueryCheck implements AdmissionCheck {
             } catch (IllegalArgumentException e) {
                 return Review.invalid(entry.getKey(), String.valueOf(e.getMessage()));
             }
+            if (ScopedPromQl.isFilter(query)) {
+                return Review.invalid(
+                        entry.getKey(),
+                        "a comparison that is false returns nothing, which counts as missing data;"
+                            + " return the value itself, and in a gate compare it in expression");
+            }
             if (input.objectLister()
                     .find(ResourceType.PROMETHEUS_SERVERS, Namespace.NONE, query.server())
                     .isEmpty()) {
@@ -66,6 +72,14 @@ public final class QueryCheck implements AdmissionCheck {
                                         + " has a query but no soak, so it passes on the old"
                                         + " version's metrics; set a soak that is longer than the"
                                         + " query's range"));
+        if (type.equals(ResourceType.AUTOSCALERS)) {
+            AutoscalerMetric.unusedAnnotations(input.object())
+                    .forEach(name ->
+                            warnings.add(
+                                    "the annotation "
+                                            + name
+                                            + " names no metric or setting of this autoscaler"));
+        }
         return Review.allowedWithWarnings(List.copyOf(warnings));
     }
 

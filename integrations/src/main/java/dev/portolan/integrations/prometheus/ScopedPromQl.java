@@ -64,6 +64,7 @@ final class ScopedPromQl {
     private final StringJoiner output = new StringJoiner(" ");
     private int position;
     private int depth;
+    private boolean isFilter;
     private String lastToken = "";
 
     private ScopedPromQl(String text, String matchers) {
@@ -91,11 +92,23 @@ final class ScopedPromQl {
                                 query.labels().matchExpressions().stream()
                                         .map(ScopedPromQl::matcher))
                         .collect(Collectors.joining(","));
+        return parse(query, matchers).output.toString().strip();
+    }
+
+    /**
+     * Returns true if a valid query ends by dropping the series that fail a comparison, as an
+     * alert's does.
+     */
+    static boolean isFilter(MetricQuery query) {
+        return parse(query, "").isFilter;
+    }
+
+    private static ScopedPromQl parse(MetricQuery query, String matchers) {
         var parser = new ScopedPromQl(query.expression(), matchers);
         parser.copy("");
         parser.expression();
         parser.require(parser.position == parser.text.length(), "an operator");
-        return parser.output.toString().strip();
+        return parser;
     }
 
     private void expression() {
@@ -103,6 +116,9 @@ final class ScopedPromQl {
         require(depth <= MAX_DEPTH, "fewer than " + MAX_DEPTH + " nested parentheses");
         operand();
         while (accept(COMPARISON) || accept(ARITHMETIC) || accept(SET_OPERATOR)) {
+            if (depth == 1 && !ARITHMETIC.matcher(lastToken).matches()) {
+                isFilter = lastToken.matches("[=!<>]+");
+            }
             if (accept(VECTOR_MATCHING)) {
                 labels();
                 if (accept(GROUP_SIDE) && text.startsWith("(", position)) {
@@ -139,7 +155,11 @@ final class ScopedPromQl {
                 selector();
             }
         }
-        if (text.startsWith("[", position)) {
+        refuseSubqueryAt("[");
+    }
+
+    private void refuseSubqueryAt(String token) {
+        if (text.startsWith(token, position)) {
             throw new IllegalArgumentException(
                     "subqueries are not supported; use a recording rule");
         }
@@ -163,6 +183,7 @@ final class ScopedPromQl {
             require(
                     accept(RANGE) && DurationParser.parse(lastToken).compareTo(MAX_RANGE) <= 0,
                     "a range of at most 1d");
+            refuseSubqueryAt(":");
             expect("]");
         }
         if (accept(OFFSET_KEYWORD)) {

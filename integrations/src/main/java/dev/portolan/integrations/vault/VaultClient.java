@@ -37,6 +37,11 @@ public record VaultClient(URI address, Path tokenFile, Optional<Path> caFile)
                 : response.textMap("data");
     }
 
+    /** Throws unless Vault accepts the token. */
+    public void checkToken() throws IOException {
+        var _ = call("auth/token/lookup-self", HttpRequest.newBuilder());
+    }
+
     /** Returns the wrapper for a key of the transit engine, given as {@code MOUNT/NAME}. */
     public KeyWrapper transitKey(String key) {
         int slash = key.lastIndexOf('/');
@@ -89,7 +94,14 @@ public record VaultClient(URI address, Path tokenFile, Optional<Path> caFile)
         Document body = OutboundHttp.jsonOrEmpty(response);
         if (response.statusCode() != 200 || !body.has("data")) {
             String reason =
-                    body.at("errors").path(0).asText("no data").strip().replaceAll("\\s+", " ");
+                    body.at("errors")
+                            .path(0)
+                            .asText(
+                                    response.statusCode() == 400
+                                            ? "does the address need https?"
+                                            : "no data")
+                            .strip()
+                            .replaceAll("\\s+", " ");
             throw new IOException(
                     "Vault at "
                             + url

@@ -21,6 +21,8 @@ class QueryCheckTest {
                     """
                     sum(errors  | 5m | spec.rollout.waves[0].gates[0].query
                     sum(errors) | 5m | there is no PrometheusServer default
+                    errors < 1  | 5m | counts as missing data
+                    e[5m:1m]    | 5m | subqueries are not supported
                     sum(errors) | 0s | wave canary has a query but no soak
                     """)
     void namesTheMistakeInAGate(String query, String soak, String expected) {

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.LabelSelector;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +86,19 @@ public record AutoscalerMetric(
 
     public boolean isUtilization() {
         return targetType == TargetType.Utilization;
+    }
+
+    /** Returns the annotations that look like those of queries, but have no effect. */
+    public static List<String> unusedAnnotations(Document autoscaler) {
+        List<String> used =
+                autoscaler.at("spec", "metrics").findValues("metric").stream()
+                        .map(metric -> QUERY_ANNOTATION + metric.path("name").asText())
+                        .toList();
+        return autoscaler.annotations().keySet().stream()
+                .filter(name ->
+                        name.startsWith(QUERY_ANNOTATION) || name.startsWith("portolan.dev/prom"))
+                .filter(name -> !name.equals(SERVER_ANNOTATION) && !used.contains(name))
+                .toList();
     }
 
     static AutoscalerMetric read(JsonNode metric, Document autoscaler) {

@@ -93,6 +93,9 @@ public final class Pem {
 
     /** Parses a public key in the X.509 format. */
     public static PublicKey parsePublicKey(String sourceName, String pem) {
+        if (pem.contains("PRIVATE KEY")) {
+            throw new PemException(sourceName + ": is a private key; use the public one");
+        }
         try (var parser = new PEMParser(new StringReader(pem))) {
             if (parser.readObject() instanceof SubjectPublicKeyInfo key) {
                 return keyConverter().getPublicKey(key);

@@ -12,8 +12,11 @@ spec:
     - name: v1alpha1
       served: true
       storage: true
+      subresources: {status: {}}
       additionalPrinterColumns:
         - {name: URL, type: string, jsonPath: .spec.url, description: The address of the server.}
+        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether it answers a test query.}
+        - {name: Message, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].message', description: The result of that query.}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
@@ -31,3 +34,13 @@ spec:
                 credentialsRef: {$ref: dev.portolan.SecretReference, description: "A Secret with the key token, or with username and password."}
                 namespaceLabel: {type: string, default: namespace, description: The label that names the namespace of a series. A tenant's query sees only the series of its own.}
                 memberLabel: {type: string, default: member, description: The label that names the member of a series.}
+            status:
+              type: object
+              description: The result of the leader's test query, which runs every 30 seconds.
+              properties:
+                conditions:
+                  type: array
+                  description: The condition Ready.
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [type]
+                  items: {$ref: dev.portolan.Condition}

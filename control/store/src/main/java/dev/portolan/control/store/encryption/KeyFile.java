@@ -93,8 +93,8 @@ public final class KeyFile {
                     wrapper.isPresent()
                             ? "vault.transitKey is set, but the file is not encrypted; run"
                                     + " `portolan encryption wrap`"
-                            : "it is encrypted already, and only a node or command with the setting"
-                                    + " vault.transitKey can use it");
+                            : "it is encrypted already; reading it needs the setting"
+                                  + " vault.transitKey, which a command takes from --config");
         }
         return wrapper.isPresent() ? wrapper.get().unwrap(text) : text;
     }
