@@ -122,14 +122,21 @@ final class RolloutDecider {
         return regrouped;
     }
 
-    /** A wave that needs an approval still needs it after it has lost all its members. */
+    /**
+     * A wave that needs an approval still needs it after it has lost all its members. So does one
+     * that loses them while it waits for its start, or a quarantine would bypass a held canary.
+     */
     private WaveStatus withMembers(WaveStatus wave, List<MemberProgress> members) {
+        boolean awaitsStart =
+                wave.state() == WaveStatus.State.Pending
+                        || wave.state() == WaveStatus.State.AwaitingWindow;
         boolean needsApproval =
                 phase == Phase.Progressing
-                        && wave.state() == WaveStatus.State.Pending
+                        && awaitsStart
                         && members.isEmpty()
                         && !wave.members().isEmpty()
-                        && input.rule().wave(wave.name()).approval();
+                        && (input.rule().wave(wave.name()).approval()
+                                || wave.name().equals(currentWave));
         return (needsApproval ? wave.enter(WaveStatus.State.AwaitingApproval, input.now()) : wave)
                 .withMembers(members);
     }

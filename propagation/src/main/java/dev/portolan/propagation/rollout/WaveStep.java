@@ -38,7 +38,10 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
         if (wave.members().isEmpty()) {
             // An emptied wave waits. Otherwise an outage would bypass the canary or an approval.
             boolean isRunning = wave.state().isRunning();
-            boolean waits = (isRunning && !isLast) || wave.state() == State.AwaitingApproval;
+            boolean waits =
+                    (isRunning && !isLast)
+                            || (wave.state() == State.AwaitingApproval
+                                    && (rule.approval() || !isLast));
             return waits && approver.isEmpty()
                     ? turn.stay(
                             current,

@@ -493,6 +493,29 @@ class RolloutReconcilerTest {
     }
 
     @Test
+    void aQuarantineDoesNotBypassAHeldCanary() {
+        String member =
+                "{'metadata': {'name': 'a'}, 'spec': {'endpoint': 'https://a'}, 'status':"
+                    + " {'alerts': [%s]}}";
+        federation.put(
+                ResourceType.MEMBER_CLUSTERS,
+                member.formatted(
+                        "{'policy': 'p', 'name': 'Errors', 'state': 'Enforced', 'actions':"
+                            + " {'holdRollouts': true}}"));
+        federation.deployment("web", "app:2");
+        federation.settle();
+        federation.move("web", 0, 4);
+        federation.settle();
+        assertThat(federation.status("web").message())
+                .contains("wave canary", "has lost its members");
+
+        federation.put(ResourceType.MEMBER_CLUSTERS, member.formatted(""));
+        federation.move("web", 2, 2);
+        federation.settle();
+        assertThat(federation.images("web")).containsExactly("app:2", "app:1");
+    }
+
+    @Test
     void theStartAndEndOfAnAlertWakeTheWorkloadsInItsMember() {
         LeaderContext leader = newContext();
         var driver =
@@ -510,13 +533,13 @@ class RolloutReconcilerTest {
         for (String alerts :
                 List.of(
                         "{'policy': 'p', 'name': 'Errors', 'state': 'Enforced', 'actions':"
-                            + " {'holdRollouts': true}}",
+                                + " {'holdRollouts': true}}",
                         "")) {
             woken.clear();
             federation.put(
                     ResourceType.MEMBER_CLUSTERS,
                     "{'metadata': {'name': 'a'}, 'spec': {'endpoint': 'https://a'}, 'status':"
-                        + " {'alerts': ["
+                            + " {'alerts': ["
                             + alerts
                             + "]}}");
             driver.advance(Duration.ofSeconds(1));
