@@ -26,6 +26,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -71,8 +72,11 @@ public final class ImageAdmission implements AdmissionPlugin {
                 || !(request.object().get() instanceof ObjectNode object)) {
             return Optional.empty();
         }
-        Set<String> admitted = ImageField.imagesIn(storedObject(request));
-        Set<String> written = newContent(object, admitted, enforced(policies));
+        Set<String> admitted = admittedImages(request);
+        Set<String> written =
+                isTrial(request)
+                        ? newContent(object, admitted, enforced(policies))
+                        : Sets.difference(ImageField.imagesIn(object), admitted);
         // A tag keeps its digest, so applying a manifest again changes nothing.
         Map<String, String> pinned = new HashMap<>();
         admitted.forEach(image -> pinned.putIfAbsent(image.replaceFirst("@.*", ""), image));
@@ -97,7 +101,7 @@ public final class ImageAdmission implements AdmissionPlugin {
         if (!(written instanceof ObjectNode object)) {
             return Optional.of(
                     "without an ImagePolicy, the next apply removes a workload's digests and"
-                        + " restarts its pods; mode: Report keeps them");
+                            + " restarts its pods; mode: Report keeps them");
         }
         List<StoredObject> namespaces =
                 context.store()
@@ -114,26 +118,58 @@ public final class ImageAdmission implements AdmissionPlugin {
     }
 
     /** KubeFed's admission tries each copy of a stored template as a creation. */
-    private JsonNode storedObject(AdmissionRequest request) {
-        return request.dryRun() && request.operation() == AdmissionRequest.Operation.CREATE
-                ? context.store()
-                        .get(request.key(), ReadConsistency.LOCAL)
-                        .map(stored -> stored.content().node())
-                        .orElseGet(request.oldObject())
-                : request.oldObject().get();
+    private static boolean isTrial(AdmissionRequest request) {
+        return request.dryRun() && request.operation() == AdmissionRequest.Operation.CREATE;
+    }
+
+    /**
+     * Returns the images of the stored object. Those of a past revision are new once it becomes a
+     * workload.
+     */
+    private Set<String> admittedImages(AdmissionRequest request) {
+        JsonNode stored =
+                isTrial(request)
+                        ? context.store()
+                                .get(request.key(), ReadConsistency.LOCAL)
+                                .map(found -> found.content().node())
+                                .orElseGet(request.oldObject())
+                        : request.oldObject().get();
+        JsonNode label = stored.at("/metadata/labels").path(RolloutHistory.LABEL);
+        return label.equals(
+                        request.object().get().at("/metadata/labels").path(RolloutHistory.LABEL))
+                ? ImageField.imagesIn(stored)
+                : Set.of();
     }
 
     @Override
-    public void validateChangedCopy(Document template, Supplier<Document> previous, Document copy) {
+    public void validateChangedCopy(
+            Document template, Supplier<Optional<AdmissionPlugin.Copy>> previous, Document copy) {
         inEachMode(
                 policiesOf(template.namespace()),
                 (_, policies) ->
                         requireSameContent(
-                                Sets.union(
-                                        ImageField.imagesIn(template.node()),
-                                        ImageField.imagesIn(previous.get().node())),
-                                copy,
-                                policies));
+                                allowedAfter(previous.get(), template, policies), copy, policies));
+    }
+
+    /**
+     * A copy keeps its images, unless the write pins new ones, after which {@link #validateCopy}
+     * would deny them.
+     */
+    private static Set<String> allowedAfter(
+            Optional<AdmissionPlugin.Copy> previous,
+            Document template,
+            List<ImagePolicy> policies) {
+        Set<String> images = ImageField.imagesIn(template.node());
+        previous.filter(old ->
+                        images.equals(ImageField.imagesIn(old.template().node()))
+                                || !arePinned(images, policies))
+                .ifPresent(old -> images.addAll(ImageField.imagesIn(old.content().node())));
+        return images;
+    }
+
+    @Override
+    public boolean validatesCopiesIn(Namespace namespace) {
+        return !policiesOf(namespace).isEmpty();
     }
 
     /** An unpinned template is older than the policies, and must still be able to fail over. */
@@ -143,12 +179,15 @@ public final class ImageAdmission implements AdmissionPlugin {
                 policiesOf(template.namespace()),
                 (_, policies) -> {
                     Set<String> admitted = ImageField.imagesIn(template.node());
-                    if (admitted.stream()
-                            .allMatch(image ->
-                                    digestOf(image).isPresent() || isExempt(image, policies))) {
+                    if (arePinned(admitted, policies)) {
                         requireSameContent(admitted, copy, policies);
                     }
                 });
+    }
+
+    private static boolean arePinned(Set<String> images, List<ImagePolicy> policies) {
+        return images.stream()
+                .allMatch(image -> digestOf(image).isPresent() || isExempt(image, policies));
     }
 
     private static void requireSameContent(

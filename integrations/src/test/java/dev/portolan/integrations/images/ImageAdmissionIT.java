@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 
+import dev.portolan.api.admission.dynamic.AdmissionPlugin;
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.protocol.ApiException;
@@ -19,6 +20,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests ImagePolicies against a fake registry. The lab's ImagePolicyIT has the real programs. */
 @Tag("slow")
@@ -141,12 +144,15 @@ class ImageAdmissionIT {
 
     @Test
     void anOlderWorkloadKeepsItsOverridesButGetsNoNewImages() {
+        var previous = Optional.of(new AdmissionPlugin.Copy(pod("old:1"), pod("old:2")));
         policy("pin", "");
-        admission.validateChangedCopy(pod("old:1"), () -> pod("old:2"), pod("old:2"));
+        admission.validateChangedCopy(pod("old:1"), () -> previous, pod("old:2"));
         assertThatThrownBy(() ->
-                        admission.validateChangedCopy(
-                                pod("old:1"), () -> pod("old:2"), pod("evil:1")))
+                        admission.validateChangedCopy(pod("old:1"), () -> previous, pod("evil:1")))
                 .hasMessageContaining("evil:1 has none of them");
+        assertThatThrownBy(() ->
+                        admission.validateChangedCopy(pod(pinned), () -> previous, pod("old:2")))
+                .hasMessageContaining("old:2 has none of them");
     }
 
     @Test
@@ -172,6 +178,21 @@ class ImageAdmissionIT {
                 .contains("is in none of the repositories");
         assertThatThrownBy(() -> admission.validateCopy(pod("busybox" + evil), pod("evil" + evil)))
                 .hasMessageContaining("has none of them");
+    }
+
+    @Test
+    void neitherAPastRevisionNorAKnownDigestAdmitsAnUnlistedImage() {
+        policy("pin", "");
+        Document revision =
+                pod("old:1")
+                        .edit(root ->
+                                root.withObject("/metadata/labels")
+                                        .put(RolloutHistory.LABEL, "true"));
+
+        assertThatThrownBy(
+                        () -> admission.admit(request("old:1", "").withOldObject(revision::node)))
+                .hasMessageContaining("is in none of the repositories");
+        assertThat(admit("evil@" + digest, pinned)).contains("is in none of the repositories");
     }
 
     @Test

@@ -77,7 +77,11 @@ record WaveStep(WaveStatus wave, String message, Optional<Instant> wakeAt) {
                         .until(Optional.of(opens));
             }
             List<MemberProgress> members = wave.members().stream().map(this::update).toList();
-            return stay(wave.withMembers(members), State.Updating, "has started")
+            // A wave that starts again for other members gets a new deadline.
+            return stay(
+                            wave.enter(State.Pending, input.now()).withMembers(members),
+                            State.Updating,
+                            "has started")
                     .until(Optional.of(input.now().plus(input.rule().deadline())));
         }
 

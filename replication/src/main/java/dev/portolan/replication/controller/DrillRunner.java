@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -12,8 +11,6 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.placement.Placement;
-import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
@@ -163,16 +160,8 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         if (cluster == null) {
             return new OverrideResult.Applied(workload);
         }
-        Optional<Document> stored =
-                view.placement().flatMap(Placement::policyKey).flatMap(this::template);
-        Overrides ofPlacement =
-                stored.flatMap(Overrides::readPolicy)
-                        .map(policy -> Overrides.forPlaced(policy, workload))
-                        .orElse(Overrides.NONE)
-                        .writtenBy(stored.flatMap(PolicyAuthor::of));
         Overrides all =
-                OverridePolicies.in(workload.namespace(), ports.store())
-                        .after(ofPlacement, workload);
+                ApplicationViewReader.overridesOf(workload, view.placement(), ports.store());
         OverrideResult result = all.apply(workload, cluster);
         if (result instanceof OverrideResult.Failed) {
             return result;

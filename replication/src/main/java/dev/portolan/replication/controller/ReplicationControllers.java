@@ -85,6 +85,7 @@ public final class ReplicationControllers {
                                 ports.epochs(),
                                 new PlacementVerdictCache(
                                         ports.placements(), Ticker.systemTicker()),
+                                ports.admission(),
                                 requests,
                                 options.memberTimeout());
         return List.of(

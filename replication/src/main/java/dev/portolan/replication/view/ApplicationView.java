@@ -48,6 +48,7 @@ import java.util.stream.Stream;
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
+ * @param denials the reasons why admission would deny the workload's copy in a member
  * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
@@ -62,6 +63,7 @@ public record ApplicationView(
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
         Set<ClusterName> renumbered,
+        Map<ClusterName, String> denials,
         PlacePermission hookPermission,
         BackupView backups) {
     public ApplicationView {
@@ -72,6 +74,7 @@ public record ApplicationView(
         cohort = List.copyOf(cohort);
         retained = List.copyOf(retained);
         renumbered = Set.copyOf(renumbered);
+        denials = Map.copyOf(denials);
     }
 
     /**
@@ -311,7 +314,8 @@ public record ApplicationView(
                 .filter(verdict -> verdict.cluster().equals(member) && verdict.isBarred())
                 .map(PlacementVerdict::reason)
                 .findFirst()
-                .or(() -> otherClaimsIn(member));
+                .or(() -> otherClaimsIn(member))
+                .or(() -> Optional.ofNullable(denials.get(member)));
     }
 
     /**
@@ -325,6 +329,7 @@ public record ApplicationView(
                 .findFirst()
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .or(() -> otherClaimsIn(member))
+                .or(() -> Optional.ofNullable(denials.get(member)))
                 .map(reason -> member + " could not run the workload: " + reason);
     }
 

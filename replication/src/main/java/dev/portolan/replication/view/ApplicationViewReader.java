@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
@@ -80,17 +81,20 @@ public final class ApplicationViewReader {
     private final ExecutorService executor;
     private final PlacementVerdictCache verdictCache;
     private final RuleResolver rules;
+    private final CopyAdmission admission;
 
     public ApplicationViewReader(
             ResourceStore store,
             MemberPort members,
             EpochStore epochs,
             PlacementVerdictCache verdictCache,
+            CopyAdmission admission,
             ExecutorService executor,
             Duration memberTimeout) {
         this.store = store;
         this.members = members;
         this.epochs = epochs;
+        this.admission = admission;
         this.executor = executor;
         this.verdictCache = verdictCache;
         fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
@@ -228,6 +232,12 @@ public final class ApplicationViewReader {
                         retainedCopies(application, operations),
                         workload.map(found -> renumbered(found, placement, clusters))
                                 .orElse(Set.of()),
+                        workload.map(found ->
+                                        admission.knownDenials(
+                                                found,
+                                                () -> overridesOf(found, placement, store),
+                                                clusters.values()))
+                                .orElse(Map.of()),
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups));
         return new Result(view, surplus);
@@ -259,16 +269,7 @@ public final class ApplicationViewReader {
         if (workload.at("spec", "volumeClaimTemplates").isEmpty()) {
             return Set.of();
         }
-        Overrides ofPlacement =
-                placement
-                        .flatMap(Placement::policyKey)
-                        .flatMap(this::get)
-                        .flatMap(stored -> parse(stored, Overrides::readPolicy))
-                        .flatMap(Function.identity())
-                        .map(policy -> Overrides.forPlaced(policy, workload))
-                        .orElse(Overrides.NONE);
-        Overrides all =
-                OverridePolicies.in(workload.namespace(), store).after(ofPlacement, workload);
+        Overrides all = overridesOf(workload, placement, store);
         if (!all.setsOrdinals()) {
             return Set.of();
         }
@@ -280,6 +281,22 @@ public final class ApplicationViewReader {
                                                 instanceof OverrideResult.Applied(Document copy)
                                         && StatefulSetOrdinals.start(copy) != start)
                 .keySet();
+    }
+
+    /** Returns the rules that change a workload's copies, with their authors. */
+    public static Overrides overridesOf(
+            Document workload, Optional<Placement> placement, ResourceStore store) {
+        Optional<StoredObject> policy =
+                placement
+                        .flatMap(Placement::policyKey)
+                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL));
+        Overrides ofPlacement =
+                policy.flatMap(stored -> parse(stored, Overrides::readPolicy))
+                        .flatMap(Function.identity())
+                        .map(found -> Overrides.forPlaced(found, workload))
+                        .orElse(Overrides.NONE)
+                        .writtenBy(policy.map(StoredObject::content).flatMap(PolicyAuthor::of));
+        return OverridePolicies.in(workload.namespace(), store).after(ofPlacement, workload);
     }
 
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */

@@ -60,6 +60,7 @@ class FailoverOrderTest {
                         Stream.concat(Stream.of(application), Stream.of(others)).toList(),
                         List.of(),
                         Set.of(),
+                        Map.of(),
                         PlacePermission.EVERYWHERE,
                         BackupView.NONE);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");

@@ -147,6 +147,7 @@ final class FencingFixture {
                 List.of(),
                 List.of(),
                 Set.of(),
+                Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE);
     }

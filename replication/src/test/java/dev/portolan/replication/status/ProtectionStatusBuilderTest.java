@@ -201,6 +201,7 @@ class ProtectionStatusBuilderTest {
                 List.of(),
                 List.of(),
                 Set.of(),
+                Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,9 +34,17 @@ public interface AdmissionPlugin {
     /**
      * Checks such a copy when a template or an override is written.
      *
-     * @param previous the member's copy before the write, or else the template
+     * @param previous the member's copy before the write, if it had one
      * @throws dev.portolan.api.protocol.ApiException if the copy is denied
      */
     default void validateChangedCopy(
-            Document template, Supplier<Document> previous, Document copy) {}
+            Document template, Supplier<Optional<Copy>> previous, Document copy) {}
+
+    /** Returns false if no copy in a namespace can be denied, so that none has to be rendered. */
+    default boolean validatesCopiesIn(Namespace namespace) {
+        return false;
+    }
+
+    /** A template, and one member's copy of it. */
+    record Copy(Document template, Document content) {}
 }

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.admission.dynamic.AdmissionPlugin;
 import dev.portolan.api.kube.verb.OverrideScope.Placing;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.StatusCause;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -56,14 +58,6 @@ final class OverrideTrial {
     record Subject(Optional<Placing> placing, OverridePolicies others, Document object) {
         Optional<PlacementPolicy> policy() {
             return placing.map(Placing::policy);
-        }
-
-        /** Returns a member's copy, or the object itself if the rules fail. */
-        Document copyFor(MemberCluster member) {
-            return overrides().apply(object, member)
-                            instanceof OverrideResult.Applied(Document copy)
-                    ? copy
-                    : object;
         }
 
         Overrides overrides() {
@@ -165,6 +159,8 @@ final class OverrideTrial {
             }
             warnings.add(message(subject, failed));
         }
+        Supplier<Optional<AdmissionPlugin.Copy>> previous =
+                () -> before.flatMap(old -> copyOf(old, member));
         Function<Document, Optional<String>> denial =
                 copy ->
                         accountable(subject, overrides)
@@ -176,13 +172,7 @@ final class OverrideTrial {
                                 .findFirst()
                                 .or(() ->
                                         check.policyDenial(request.caller(), kind, template, copy))
-                                .or(() ->
-                                        check.pluginDenial(
-                                                template,
-                                                () ->
-                                                        before.map(old -> old.copyFor(member))
-                                                                .orElse(template),
-                                                copy));
+                                .or(() -> check.pluginDenial(template, previous, copy));
         if (result instanceof OverrideResult.Applied && problem(result, denial).isPresent()) {
             throw refusal(subject, blame(template, member, rules, denial));
         }
@@ -203,6 +193,15 @@ final class OverrideTrial {
                 .map(Overrides::authors)
                 .distinct()
                 .map(authors -> new Overrides(overrides.rules(), false, authors));
+    }
+
+    /** Returns empty for a member outside the policy, whose copy has never been tried. */
+    private Optional<AdmissionPlugin.Copy> copyOf(Subject subject, MemberCluster member) {
+        return subject.policy().map(policy -> OverrideScope.mayUse(policy, member)).orElse(true)
+                        && subject.overrides().apply(subject.object(), member)
+                                instanceof OverrideResult.Applied(Document copy)
+                ? Optional.of(new AdmissionPlugin.Copy(subject.object(), copy))
+                : Optional.empty();
     }
 
     private boolean isWritten(Subject subject) {
