@@ -124,7 +124,7 @@ final class AutoscalerFixture {
                         type.toLowerCase(Locale.ROOT),
                         type.equals("Object")
                                 ? "'describedObject': {'apiVersion': 'v1', 'kind': 'Service',"
-                                      + " 'name': 'APP'}, "
+                                        + " 'name': 'APP'}, "
                                 : "",
                         targetType,
                         targetType.field(),

@@ -39,7 +39,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                             "connection",
                             message,
                             "restore the connection or the credentials, or remove the member with"
-                                + " `portolan unjoin "
+                                    + " `portolan unjoin "
                                     + member.name()
                                     + "`"));
         }

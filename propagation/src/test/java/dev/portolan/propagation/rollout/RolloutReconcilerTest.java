@@ -496,12 +496,12 @@ class RolloutReconcilerTest {
     void aQuarantineDoesNotBypassAHeldCanary() {
         String member =
                 "{'metadata': {'name': 'a'}, 'spec': {'endpoint': 'https://a'}, 'status':"
-                    + " {'alerts': [%s]}}";
+                        + " {'alerts': [%s]}}";
         federation.put(
                 ResourceType.MEMBER_CLUSTERS,
                 member.formatted(
                         "{'policy': 'p', 'name': 'Errors', 'state': 'Enforced', 'actions':"
-                            + " {'holdRollouts': true}}"));
+                                + " {'holdRollouts': true}}"));
         federation.deployment("web", "app:2");
         federation.settle();
         federation.move("web", 0, 4);

@@ -94,7 +94,7 @@ public final class KeyFile {
                             ? "vault.transitKey is set, but the file is not encrypted; run"
                                     + " `portolan encryption wrap`"
                             : "it is encrypted already; reading it needs the setting"
-                                  + " vault.transitKey, which a command takes from --config");
+                                    + " vault.transitKey, which a command takes from --config");
         }
         return wrapper.isPresent() ? wrapper.get().unwrap(text) : text;
     }
