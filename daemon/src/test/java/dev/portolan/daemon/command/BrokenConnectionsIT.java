@@ -134,7 +134,12 @@ class BrokenConnectionsIT {
                                 .filter(command -> command.findOption("--kubeconfig") != null)
                                 .map(CommandConventionsTest::name)
                                 .filter(name ->
-                                        !List.of("dns", "dns check", "encryption add-key")
+                                        !List.of(
+                                                        "dns",
+                                                        "dns check",
+                                                        "encryption add-key",
+                                                        "encryption wrap",
+                                                        "encryption unwrap")
                                                 .contains(name)))
                 .hasSameElementsAs(CALLS.stream().map(Call::command).toList());
     }
