@@ -357,6 +357,71 @@ class AlertPolicyIT {
     }
 
     @Test
+    void anAlertHoldsARolloutUntilItExpires() {
+        String policy =
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: AlertPolicy
+                metadata: {name: hold}
+                spec: {selector: {matchLabels: {alertname: Hold}}, actions: {holdRollouts: true}, expireAfter: 2m}
+                """;
+        namespace.applyPolicy(
+                "staged",
+                "priority: 1, rollout: {waves: [{name: canary, clusters: {clusterNames:"
+                        + " [alpha]}}]}",
+                "apps/v1 Deployment/staged");
+        control.apply(
+                policy
+                        + TestNamespace.withPods(
+                                "---\n"
+                                        + "{apiVersion: apps/v1, kind: Deployment, metadata: {name:"
+                                        + " staged}, spec: {PODS(staged)}}"));
+        var alert = List.of(Map.of("alertname", "Hold", "member", "beta"));
+        try {
+            control.run("rollout", "status", "deployment/staged");
+
+            fire(alert, Duration.ofHours(1));
+            eventually(() -> assertThat(alertStates()).containsExactly("Enforced"));
+            // Alertmanager neither repeats nor resolves a silenced alert.
+            var silence =
+                    Map.of(
+                            "matchers",
+                            List.of(Map.of("name", "alertname", "value", "Hold", "isRegex", false)),
+                            "startsAt",
+                            Instant.now().toString(),
+                            "endsAt",
+                            Instant.now().plusSeconds(3_600).toString(),
+                            "createdBy",
+                            "test",
+                            "comment",
+                            "expiry");
+            programs.post(ALERTMANAGER + "/api/v2/silences", Json.tree(silence).toString())
+                    .success();
+
+            control.run("set", "env", "deployment/staged", "VERSION=2");
+            eventually(
+                    () -> assertThat(rolloutMessage()).contains("waits, because", "Hold", "beta"));
+            assertThat(
+                            namespace
+                                    .member("alpha")
+                                    .field("deployment/staged", "{.metadata.generation}"))
+                    .isEqualTo("1");
+
+            eventually(
+                    Duration.ofMinutes(2),
+                    () -> assertThat(rolloutMessage()).contains("version 2 has passed all waves"));
+            assertThat(control.run("get", "events", "-A")).contains("AlertExpired");
+        } finally {
+            fire(alert, Duration.ZERO);
+            control.run("delete", "alertpolicy/hold", "deployment/staged");
+        }
+    }
+
+    private String rolloutMessage() {
+        return control.field("rollouts/staged-deployment", "{.status.message}");
+    }
+
+    @Test
     void aSenderWithoutCredentialsIsRefused() {
         assertThat(programs.post(serverOf(control) + "/portolan/v1/alerts", "{}").err())
                 .contains("401");
