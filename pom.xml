@@ -107,7 +107,6 @@
     <atomix.version>3.1.12</atomix.version>
     <cel.version>0.15.0</cel.version>
     <nimbus.version>10.10</nimbus.version>
-    <oras.version>0.7.0</oras.version>
     <tink.version>1.24.0</tink.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -832,18 +831,6 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${aws-sdk.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>land.oras</groupId>
-        <artifactId>oras-java-sdk</artifactId>
-        <version>${oras.version}</version>
-        <exclusions>
-          <!-- Needed only to unpack layers. -->
-          <exclusion>
-            <groupId>org.apache.commons</groupId>
-            <artifactId>commons-compress</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId>

@@ -45,8 +45,6 @@
     why="CVE-2025-53864: nested JSON in a token ends in a stack overflow"/>
   <library name="com.google.crypto.tink:tink" lowest="1.5.0"
     why="CVE-2020-8929: a ciphertext with a changed key ID still decrypts"/>
-  <library name="land.oras:oras-java-sdk" lowest="0.7.0"
-    why="the first version that we checked to keep credentials from a redirect to another host"/>
   <library name="dev.cel:*" lowest="0.15.0"
     why="the only version that our cost estimate for tenants' expressions was tested with"/>
   <library name="com.github.luben:zstd-jni" lowest="1.5.7-14"

@@ -28,10 +28,6 @@
       <artifactId>portolan-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>land.oras</groupId>
-      <artifactId>oras-java-sdk</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-model</artifactId>
       <type>test-jar</type>

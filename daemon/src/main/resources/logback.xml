@@ -21,8 +21,6 @@
   <logger name="io.atomix" level="${portolan.log.libraries:-WARN}"/>
   <!-- jetcd warns about every failed request; the etcd engine reports the outage. -->
   <logger name="io.etcd.jetcd" level="${portolan.log.libraries:-ERROR}"/>
-  <!-- Prints a stack trace for every failed request to a registry; the client of the API gets the error. -->
-  <logger name="land.oras" level="${portolan.log.libraries:-OFF}"/>
   <!-- Warns of every version that Kubernetes itself calls beta. -->
   <logger name="io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils" level="${portolan.log.libraries:-ERROR}"/>
   <!-- These print a stack trace for every retry of every watch. Portolan reports an outage itself, once. -->

@@ -27,15 +27,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The client for servers that an administrator names, such as webhooks. It limits the response, and
- * follows no redirect.
+ * The client for servers that an administrator names, such as webhooks. It limits the response.
+ * Only {@link #download} follows redirects. Thread-safe.
  */
 public final class OutboundHttp {
     private static final int MAX_RESPONSE_BYTES = 3 * 1024 * 1024;
     private static final int MAX_CLIENTS = 64;
 
-    /** Clients by CA bundle. One that is evicted stops its thread when it is collected. */
-    private static final Cache<String, HttpClient> CLIENTS =
+    private record ClientSettings(String caBundle, HttpClient.Redirect redirects) {}
+
+    /** A client that is evicted stops its thread when it is collected. */
+    private static final Cache<ClientSettings, HttpClient> CLIENTS =
             CacheBuilder.newBuilder().maximumSize(MAX_CLIENTS).build();
 
     private OutboundHttp() {}
@@ -71,6 +73,29 @@ public final class OutboundHttp {
     public static HttpResponse<byte[]> send(HttpRequest request, String caBundle)
             throws IOException {
         return waitFor(sendAsync(request, caBundle), request.timeout().orElseThrow());
+    }
+
+    /**
+     * Gets an https URL, and follows a few redirects. The JDK follows none to plain HTTP, and keeps
+     * the Authorization header from other origins.
+     *
+     * @param request a request with a timeout, which covers the whole response
+     * @param caBundle as for {@link #postReview}
+     * @throws IOException with a message for the operator
+     */
+    public static HttpResponse<byte[]> download(HttpRequest request, String caBundle, int maxBytes)
+            throws IOException {
+        if (!request.uri().getScheme().equalsIgnoreCase("https")) {
+            throw new IOException("'" + request.uri() + "' is not an https URL");
+        }
+        var settings = new ClientSettings(caBundle, HttpClient.Redirect.NORMAL);
+        HttpResponse<byte[]> response =
+                waitFor(sendAsync(request, settings, maxBytes), request.timeout().orElseThrow());
+        if (response.statusCode() / 100 == 3) {
+            throw new IOException(
+                    response.uri().getHost() + " redirects too often, or to plain HTTP");
+        }
+        return response;
     }
 
     /**
@@ -123,7 +148,8 @@ public final class OutboundHttp {
                         : "cannot connect";
             }
             if (cause instanceof CertPathBuilderException) {
-                return "the server's certificate is not trusted; set caBundle, or for Vault caFile";
+                return "the server's certificate is not trusted; set caBundle, or for Vault and"
+                        + " OIDC caFile";
             }
         }
         Throwable root = Throwables.getRootCause(failure);
@@ -132,20 +158,29 @@ public final class OutboundHttp {
 
     private static CompletableFuture<HttpResponse<byte[]>> sendAsync(
             HttpRequest request, String caBundle) {
+        return sendAsync(
+                request,
+                new ClientSettings(caBundle, HttpClient.Redirect.NEVER),
+                MAX_RESPONSE_BYTES);
+    }
+
+    private static CompletableFuture<HttpResponse<byte[]>> sendAsync(
+            HttpRequest request, ClientSettings settings, int maxBytes) {
         return CLIENTS.asMap()
-                .computeIfAbsent(caBundle, OutboundHttp::newClient)
+                .computeIfAbsent(settings, OutboundHttp::newClient)
                 .sendAsync(
                         request,
                         HttpResponse.BodyHandlers.limiting(
-                                HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES));
+                                HttpResponse.BodyHandlers.ofByteArray(), maxBytes));
     }
 
-    private static HttpClient newClient(String caBundle) {
+    private static HttpClient newClient(ClientSettings settings) {
+        String caBundle = settings.caBundle();
         // With HTTP/1.1, cancelling a call closes its connection, so a dead one is not used again.
         HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         if (!caBundle.isEmpty()) {
             client.sslContext(Pem.sslContextTrusting("caBundle", Pem.decodeBundle(caBundle)));
         }
-        return client.build();
+        return client.followRedirects(settings.redirects()).build();
     }
 }

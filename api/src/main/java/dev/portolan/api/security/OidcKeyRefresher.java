@@ -1,11 +1,15 @@
 package dev.portolan.api.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.nimbusds.jose.jwk.JWKSet;
 
+import dev.portolan.api.protocol.OutboundHttp;
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.resource.Document;
 
 import org.slf4j.Logger;
@@ -13,9 +17,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,10 +27,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Fetches an issuer's signing keys on its own thread (OpenID Connect Discovery 1.0): periodically,
@@ -42,7 +44,7 @@ final class OidcKeyRefresher implements AutoCloseable {
     private static final int MAX_WAITING_REQUESTS = 256;
 
     private final String issuer;
-    private final HttpClient http;
+    private final String caBundle;
     private final BlockingQueue<Waiter> pendingCallbacks =
             new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS);
     private final Thread thread = Thread.ofVirtual().name("oidc-keys").unstarted(this::run);
@@ -52,16 +54,15 @@ final class OidcKeyRefresher implements AutoCloseable {
 
     OidcKeyRefresher(OidcOptions options) {
         issuer = options.issuerUrl().toString();
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .connectTimeout(FETCH_TIMEOUT)
-                        .followRedirects(HttpClient.Redirect.NORMAL);
-        options.caFile()
-                .ifPresent(file ->
-                        builder.sslContext(
-                                Pem.sslContextTrusting(file.toString(), PrivateFiles.read(file))));
-        http = builder.build();
+        caBundle = options.caFile().map(OidcKeyRefresher::readBundle).orElse("");
         thread.start();
+    }
+
+    /** An invalid file fails the start, and not each fetch. */
+    private static String readBundle(Path file) {
+        String pem = PrivateFiles.read(file);
+        var _ = Pem.parseCertificates(file.toString(), pem);
+        return Base64Text.encode(pem);
     }
 
     JWKSet keys() {
@@ -106,7 +107,7 @@ final class OidcKeyRefresher implements AutoCloseable {
         }
     }
 
-    private void fetchKeys() throws InterruptedException {
+    private void fetchKeys() {
         try {
             String url = issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration";
             Document discovery = Document.parse(get(url));
@@ -116,36 +117,31 @@ final class OidcKeyRefresher implements AutoCloseable {
             }
             keys = JWKSet.parse(get(discovery.text("jwks_uri"))).toPublicJWKSet();
         } catch (IOException | ParseException | RuntimeException e) {
-            LOG.warn("event=oidc-keys-not-fetched issuer={} reason=\"{}\"", issuer, e.toString());
+            if (!thread.isInterrupted()) {
+                LOG.warn(
+                        "event=oidc-keys-not-fetched issuer={} reason=\"{}\"",
+                        issuer,
+                        e.toString());
+            }
         }
     }
 
-    private String get(String url) throws IOException, InterruptedException {
-        if (!url.startsWith("https://")) {
-            throw new IOException("'" + url + "' is not an https URL");
-        }
-        var pending =
-                http.sendAsync(
-                        HttpRequest.newBuilder(URI.create(url)).build(),
-                        HttpResponse.BodyHandlers.limiting(
-                                HttpResponse.BodyHandlers.ofString(), MAX_DOCUMENT_BYTES));
+    private String get(String url) throws IOException {
         try {
-            HttpResponse<String> response =
-                    pending.get(FETCH_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            var request = HttpRequest.newBuilder(URI.create(url)).timeout(FETCH_TIMEOUT).build();
+            HttpResponse<byte[]> response =
+                    OutboundHttp.download(request, caBundle, MAX_DOCUMENT_BYTES);
             if (response.statusCode() != 200) {
-                throw new IOException(url + " returned status " + response.statusCode());
+                throw new IOException("the response has the status " + response.statusCode());
             }
-            return response.body();
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(url + ": " + e, e);
-        } finally {
-            pending.cancel(true);
+            return new String(response.body(), UTF_8);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("'" + url + "': " + e.getMessage(), e);
         }
     }
 
     @Override
     public void close() {
         thread.interrupt();
-        http.shutdownNow();
     }
 }

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Admits images from a real registry with a password, as cosign 2 and 3 sign them and trivy scans
@@ -139,7 +138,10 @@ class ImagePolicyIT {
         assertThat(tryImage(bad).err()).contains("none of the policy's keys has signed");
         sign(cosign, "sign", "cosign", bad);
         assertThat(tryImage(bad).err()).contains("has attested a scan");
+        programs.run("cp scan.json earlier.json");
         attest(cosign, bad);
+        // An earlier, clean report is attached last.
+        sign(cosign, "attest --type vuln --predicate earlier.json", "cosign", bad);
         assertThat(tryImage(bad).err())
                 .contains("above MEDIUM: " + TrivyDatabase.ADVISORY + " (HIGH)");
         assertThat(tryImage(bad + "-typo").err()).contains("does not exist");
@@ -208,45 +210,6 @@ class ImagePolicyIT {
         } finally {
             programs.run("kill -CONT " + registry.pid());
             MemberFault.PARTITION.repair(federation, "alpha");
-        }
-    }
-
-    @Test
-    void aProtectedApplicationSaysThatANewPolicyDeniesItsStandbysCopy() {
-        try (var postgres =
-                new ProtectedPostgres(
-                        federation, Map.ofEntries(ProtectedPostgres.ON_ALPHA_OR_BETA))) {
-            postgres.start();
-            postgres.control()
-                    .run("create", "rolebinding", "edda", "--user=edda", "--clusterrole=admin");
-            postgres.control()
-                    .as("edda")
-                    .apply(
-                            """
-                            apiVersion: portolan.dev/v1alpha1
-                            kind: OverridePolicy
-                            metadata: {name: mirror}
-                            spec:
-                              resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet}]
-                              overrides: [{name: mirror, clusters: {clusterNames: [beta, gamma]}, images: [{registry: mirror.test}]}]
-                            """);
-            String policy =
-                    """
-                    apiVersion: portolan.dev/v1alpha1
-                    kind: ImagePolicy
-                    metadata: {name: late}
-                    spec: {exempt: [%s]}
-                    """;
-            control.apply(policy.formatted("localhost"));
-            eventually(() ->
-                    assertThat(postgres.status("phase") + postgres.status("reason"))
-                            .contains("Degraded", "mirror.test/postgres:15 has none of them"));
-            assertThat(postgres.status("replicas[0].cutTime")).isNotEmpty();
-
-            control.apply(policy.formatted("localhost, mirror.test"));
-            postgres.awaitProtected();
-        } finally {
-            control.run("delete", "imagepolicy/late", "--ignore-not-found");
         }
     }
 

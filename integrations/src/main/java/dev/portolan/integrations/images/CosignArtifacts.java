@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -52,72 +51,117 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
                 return true;
             }
         }
-        // Scans pile up after the signature, so the search starts at the oldest bundle.
-        return firstPredicate(
-                        bundles(registry.referrers(repository, digest), SIGNATURE)
-                                .filter(CosignArtifacts::mayBeSignature),
-                        SIGNATURE,
-                        keys,
-                        Optional::of)
-                .isPresent();
+        return hasSignedBundle(keys);
     }
 
+    /** Scans pile up after the signature, so the search starts at the oldest bundle. */
+    private boolean hasSignedBundle(TrustedKeys keys) throws IOException, InterruptedException {
+        int downloads = 0;
+        for (ImageRegistry.Referrer referrer : referrers(SIGNATURE).oldestFirst()) {
+            Optional<JsonNode> layer =
+                    bundleOf(referrer, SIGNATURE).filter(CosignArtifacts::mayBeSignature);
+            if (layer.isEmpty()) {
+                continue;
+            }
+            if (++downloads > MAX_LAYERS) {
+                return false;
+            }
+            if (read(layer.get(), blob -> predicate(blob, SIGNATURE, keys)).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the scan with the latest signed time. Under a tag, only the last ones are compared.
+     *
+     * <p>A referrer's time of creation is unsigned, but nobody can change it in the manifest that
+     * the signer has pushed. A newer scan therefore has a referrer from after the best scan so far,
+     * and the earlier referrers need not be read.
+     *
+     * @throws IOException also if too many referrers could hold a newer scan
+     */
     Optional<ScanReport> newestScan(TrustedKeys keys) throws IOException, InterruptedException {
-        Stream<JsonNode> bundled = bundles(registry.referrers(repository, digest).reversed(), SCAN);
-        Stream<JsonNode> tagged =
+        Optional<ScanReport> newest = newestTaggedScan(keys);
+        ImageRegistry.Referrers referrers = referrers(SCAN);
+        int downloads = 0;
+        for (ImageRegistry.Referrer referrer : referrers.oldestFirst().reversed()) {
+            Optional<JsonNode> layer =
+                    newest.filter(scan -> scan.finishedAfter(referrer.created())).isPresent()
+                            ? Optional.empty()
+                            : bundleOf(referrer, SCAN);
+            if (layer.isEmpty()) {
+                continue;
+            }
+            if (++downloads <= MAX_LAYERS) {
+                newest = newerScan(newest, layer.get(), keys);
+            } else if (referrers.isTagged() || newest.isEmpty()) {
+                break;
+            } else {
+                throw new IOException(
+                        "more than "
+                                + MAX_LAYERS
+                                + " attestations could be its newest scan, so delete those that you"
+                                + " do not need");
+            }
+        }
+        return newest;
+    }
+
+    private Optional<ScanReport> newestTaggedScan(TrustedKeys keys)
+            throws IOException, InterruptedException {
+        List<JsonNode> layers =
                 layersOfTag(".att").reversed().stream()
                         .filter(layer ->
-                                layer.at("/annotations/predicateType").asText(SCAN).equals(SCAN));
-        return Stream.of(
-                        firstPredicate(bundled, SCAN, keys, ScanReport::read),
-                        firstPredicate(tagged, SCAN, keys, ScanReport::read))
-                .flatMap(Optional::stream)
+                                layer.at("/annotations/predicateType").asText(SCAN).equals(SCAN))
+                        .limit(MAX_LAYERS)
+                        .toList();
+        Optional<ScanReport> newest = Optional.empty();
+        for (JsonNode layer : layers) {
+            newest = newerScan(newest, layer, keys);
+        }
+        return newest;
+    }
+
+    private Optional<ScanReport> newerScan(
+            Optional<ScanReport> known, JsonNode layer, TrustedKeys keys)
+            throws IOException, InterruptedException {
+        Optional<ScanReport> found =
+                read(layer, blob -> predicate(blob, SCAN, keys).flatMap(ScanReport::read));
+        return Stream.concat(known.stream(), found.stream())
                 .max(Comparator.comparing(ScanReport::finished));
     }
 
-    private List<JsonNode> layersOfTag(String suffix) {
-        return registry.manifest(repository + ":" + digest.replace(':', '-') + suffix)
+    private List<JsonNode> layersOfTag(String suffix) throws IOException {
+        return registry.manifest(repository, digest.replace(':', '-') + suffix)
                 .path("layers")
                 .valueStream()
                 .toList();
     }
 
-    /**
-     * Returns the layers that claim to be bundles of a type. Their manifests are read on demand.
-     */
-    private Stream<JsonNode> bundles(List<String> referrers, String type) {
-        return referrers.stream()
-                .map(referrer -> registry.manifest(repository + "@" + referrer))
-                .filter(manifest ->
-                        manifest.at("/annotations/dev.sigstore.bundle.predicateType")
-                                .asText(type)
-                                .equals(type))
+    private ImageRegistry.Referrers referrers(String type) throws IOException {
+        return registry.referrers(repository, digest, descriptor -> mayHaveType(descriptor, type));
+    }
+
+    /** Returns a referrer's layer, if it claims to be a bundle of the type. */
+    private Optional<JsonNode> bundleOf(ImageRegistry.Referrer referrer, String type)
+            throws IOException {
+        return Optional.of(registry.manifest(repository, referrer.digest()))
+                .filter(manifest -> mayHaveType(manifest, type))
                 .map(manifest -> manifest.at("/layers/0"))
                 .filter(layer -> layer.path("mediaType").asText().equals(BUNDLE));
     }
 
-    private <T> Optional<T> firstPredicate(
-            Stream<JsonNode> layers,
-            String type,
-            TrustedKeys keys,
-            Function<JsonNode, Optional<T>> reader)
-            throws IOException, InterruptedException {
-        for (Iterator<JsonNode> remaining = layers.limit(MAX_LAYERS).iterator();
-                remaining.hasNext(); ) {
-            Optional<T> found =
-                    read(
-                            remaining.next(),
-                            blob ->
-                                    predicate(UntrustedJson.parse(blob), type, keys)
-                                            .flatMap(reader));
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+    private static boolean mayHaveType(JsonNode annotated, String type) {
+        return annotated
+                .at("/annotations/dev.sigstore.bundle.predicateType")
+                .asText(type)
+                .equals(type);
     }
 
-    private Optional<JsonNode> predicate(JsonNode blob, String type, TrustedKeys keys) {
+    private Optional<JsonNode> predicate(byte[] content, String type, TrustedKeys keys) {
+        JsonNode blob = UntrustedJson.parse(content);
         return keys.open(blob.has("dsseEnvelope") ? blob.path("dsseEnvelope") : blob)
                 .filter(statement -> statement.text("predicateType").equals(type))
                 .filter(statement ->

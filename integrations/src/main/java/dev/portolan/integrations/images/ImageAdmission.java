@@ -167,11 +167,6 @@ public final class ImageAdmission implements AdmissionPlugin {
         return images;
     }
 
-    @Override
-    public boolean validatesCopiesIn(Namespace namespace) {
-        return !policiesOf(namespace).isEmpty();
-    }
-
     /** An unpinned template is older than the policies, and must still be able to fail over. */
     @Override
     public void validateCopy(Document template, Document copy) {
@@ -268,8 +263,7 @@ public final class ImageAdmission implements AdmissionPlugin {
                             + " images");
         }
         Semaphore turn = RequestCost.sharedSlotTurn();
-        // The registry's client has no timeout, so each check gets a thread that can be
-        // interrupted.
+        // One deadline covers all requests, so the checks get a thread that can be interrupted.
         Map<String, FutureTask<ImageVerifier.Verdict>> checks =
                 Maps.toMap(
                         images,

@@ -1,41 +1,31 @@
 package dev.portolan.integrations.images;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.net.ImageReference;
-import dev.portolan.model.net.Pem;
-import dev.portolan.model.object.Base64Text;
-
-import land.oras.ContainerRef;
-import land.oras.auth.AuthProvider;
-import land.oras.auth.HttpClient;
-import land.oras.auth.NoAuthProvider;
-import land.oras.auth.Scopes;
-import land.oras.auth.UsernamePasswordProvider;
-import land.oras.exception.OrasException;
-import land.oras.utils.Const;
 
 import java.io.IOException;
-import java.net.URI;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Reads from one OCI registry over HTTPS. Calls block until their thread is interrupted, and throw
- * an {@link OrasException} if the registry fails. Thread-safe.
+ * Reads manifests, referrers and layers from one registry (OCI Distribution 1.1). Thread-safe;
+ * calls block.
  */
 final class ImageRegistry {
+    private static final int MAX_MANIFEST_BYTES = 4 << 20;
     private static final int MAX_BLOB_BYTES = 16 << 20;
     private static final int MAX_REFERRERS = 10_000;
     private static final Pattern NEXT_PAGE = Pattern.compile("<[^>?]*(\\?[^>]*)>; *rel=\"?next");
@@ -44,35 +34,26 @@ final class ImageRegistry {
     private static final Set<Integer> UNSUPPORTED = Set.of(400, 404, 405, 406);
 
     /**
-     * The connection settings. {@code dockerConfig} is the JSON of Docker's {@code config.json}.
+     * A manifest that refers to an image.
+     *
+     * @param created the time that it claims, or {@link Instant#MAX} for none
      */
-    record Access(String host, String caBundle, String dockerConfig) {
-        @Override
-        public String toString() {
-            return host;
-        }
-    }
-
-    private record Referrer(String digest, String created) {}
+    record Referrer(String digest, Instant created) {}
 
     /**
-     * ORAS's lower layer, which logs in. Its {@code Registry} reads only the first page of
-     * referrers.
+     * The referrers of an image.
+     *
+     * @param isTagged true if they come from an index under a tag, which any pusher can rewrite
      */
-    private final HttpClient client;
+    record Referrers(List<Referrer> oldestFirst, boolean isTagged) {}
 
-    private final AuthProvider login;
+    private final RegistryClient client;
 
     /** Bounds the blobs that are in memory, in bytes. */
     private final Semaphore memory = new Semaphore(3 * MAX_BLOB_BYTES, true);
 
-    ImageRegistry(Access access) {
-        var builder = HttpClient.Builder.builder();
-        if (!access.caBundle().isEmpty()) {
-            builder.withCaContent(Pem.decodeBundle(access.caBundle()));
-        }
-        client = builder.build();
-        login = loginFor(access);
+    ImageRegistry(RegistryClient.Access access) {
+        client = new RegistryClient(access);
     }
 
     static boolean isDigest(String text) {
@@ -83,55 +64,46 @@ final class ImageRegistry {
      * Returns the digest of an image if it exists; that of the index for an image with several
      * platforms.
      */
-    Optional<String> resolve(ImageReference image) {
-        if (image.digest().isPresent()) {
-            return image.digest()
-                    .filter(digest -> manifestBytes(image.repository() + "@" + digest).isPresent());
-        }
-        return manifestBytes(image.repository() + ":" + image.tag().orElse("latest"))
-                .map(bytes -> "sha256:" + Hashing.sha256().hashBytes(bytes));
+    Optional<String> resolve(ImageReference image) throws IOException {
+        return manifestBytes(image.repository(), image.digest().or(image::tag).orElse("latest"))
+                .map(bytes -> image.digest().orElse("sha256:" + Hashing.sha256().hashBytes(bytes)));
     }
 
-    /** Returns the manifest or index of a full reference, or a missing node. */
-    JsonNode manifest(String reference) {
-        return manifestBytes(reference).map(UntrustedJson::parse).orElse(MissingNode.getInstance());
+    /** Returns the manifest or index with a tag or a digest, or a missing node. */
+    JsonNode manifest(String repository, String reference) throws IOException {
+        return manifestBytes(repository, reference)
+                .map(UntrustedJson::parse)
+                .orElse(MissingNode.getInstance());
     }
 
     /**
-     * Returns the digests of the manifests that refer to an image, oldest first. A registry without
-     * the referrers API lists them under a tag (OCI Distribution 1.1).
+     * Returns the referrers whose descriptors pass a filter. A registry without the referrers API
+     * lists them under a tag.
      */
-    List<String> referrers(String repository, String digest) {
-        var image = ContainerRef.parse(repository + "@" + digest);
+    Referrers referrers(String repository, String digest, Predicate<JsonNode> filter)
+            throws IOException {
         List<Referrer> referrers = new ArrayList<>();
         for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
-            var page = get(image, image.getReferrersPath(null) + query.get());
-            JsonNode index =
-                    UNSUPPORTED.contains(page.statusCode())
-                            ? manifest(repository + ":" + digest.replace(':', '-'))
-                            : UntrustedJson.parse(bodyOf(page).getBytes(UTF_8));
-            for (JsonNode entry : index.path("manifests")) {
-                referrers.add(
-                        new Referrer(
-                                entry.path("digest").asText(),
-                                entry.at("/annotations/org.opencontainers.image.created")
-                                        .asText()));
+            HttpResponse<byte[]> page =
+                    client.get(repository, "referrers/" + digest + query.get(), MAX_MANIFEST_BYTES);
+            if (query.get().isEmpty() && UNSUPPORTED.contains(page.statusCode())) {
+                return new Referrers(
+                        entriesOf(manifest(repository, digest.replace(':', '-')), filter), true);
             }
-            if (referrers.size() > MAX_REFERRERS) {
-                throw new OrasException("the image has more than " + MAX_REFERRERS + " referrers");
+            JsonNode index = UntrustedJson.parse(client.bodyOf(page));
+            referrers.addAll(entriesOf(index, filter));
+            if (index.isMissingNode() || referrers.size() > MAX_REFERRERS) {
+                throw new IOException("the list of its referrers is malformed or too large");
             }
             query =
                     NEXT_PAGE
-                            .matcher(page.headers().getOrDefault("link", ""))
+                            .matcher(String.join(",", page.headers().allValues("Link")))
                             .results()
                             .findFirst()
                             .map(link -> link.group(1));
         }
-        return referrers.stream()
-                .sorted(Comparator.comparing(Referrer::created))
-                .map(Referrer::digest)
-                .filter(ImageRegistry::isDigest)
-                .toList();
+        referrers.sort(Comparator.comparing(Referrer::created));
+        return new Referrers(List.copyOf(referrers), false);
     }
 
     /** Passes the content of a manifest's layer to a function. */
@@ -143,79 +115,38 @@ final class ImageRegistry {
         if (size < 0 || size > MAX_BLOB_BYTES || !isDigest(digest)) {
             throw new IOException("a signature or attestation is malformed, or larger than 16 MiB");
         }
-        var blob = ContainerRef.parse(repository + "@" + digest);
         memory.acquire((int) size);
         try {
-            var response =
-                    client.download(
-                            URI.create("https://" + blob.getBlobsPath(null)),
-                            Map.of(),
-                            Scopes.of(blob),
-                            login);
-            try (var _ = response.response()) {
-                return reader.apply(bodyOf(response).readNBytes((int) size));
-            }
+            return reader.apply(
+                    client.bodyOf(client.get(repository, "blobs/" + digest, (int) size)));
         } finally {
             memory.release((int) size);
         }
     }
 
-    private Optional<byte[]> manifestBytes(String reference) {
-        var manifest = ContainerRef.parse(reference);
-        return Optional.of(get(manifest, manifest.getManifestsPath()))
-                .filter(response -> response.statusCode() != 404)
-                .map(response -> bodyOf(response).getBytes(UTF_8));
+    private Optional<byte[]> manifestBytes(String repository, String reference) throws IOException {
+        HttpResponse<byte[]> response =
+                client.get(repository, "manifests/" + reference, MAX_MANIFEST_BYTES);
+        return response.statusCode() == 404
+                ? Optional.empty()
+                : Optional.of(client.bodyOf(response));
     }
 
-    private HttpClient.ResponseWrapper<String> get(ContainerRef scope, String address) {
+    private static List<Referrer> entriesOf(JsonNode index, Predicate<JsonNode> filter) {
+        return index.path("manifests")
+                .valueStream()
+                .filter(filter)
+                .map(entry -> new Referrer(entry.path("digest").asText(), createdOf(entry)))
+                .filter(referrer -> isDigest(referrer.digest()))
+                .toList();
+    }
+
+    private static Instant createdOf(JsonNode entry) {
         try {
-            return client.get(
-                    URI.create("https://" + address),
-                    Map.of("Accept", Const.MANIFEST_ACCEPT_TYPE),
-                    Scopes.of(scope),
-                    login);
-        } catch (OrasException e) {
-            throw e.getStatusCode() > 0 ? failure(e.getStatusCode()) : e;
+            return Instant.parse(
+                    entry.at("/annotations/org.opencontainers.image.created").asText());
+        } catch (DateTimeParseException e) {
+            return Instant.MAX;
         }
-    }
-
-    private <T> T bodyOf(HttpClient.ResponseWrapper<T> response) {
-        if (response.statusCode() != 200) {
-            throw failure(response.statusCode());
-        }
-        return response.response();
-    }
-
-    private OrasException failure(int status) {
-        String credentials =
-                login instanceof NoAuthProvider
-                        ? "; no credentialsRef has a login for this host"
-                        : "; the login from credentialsRef was sent";
-        return new OrasException(
-                status == 401 || status == 403
-                        ? "access is denied, or the repository does not exist" + credentials
-                        : "the response has the status " + status);
-    }
-
-    private static AuthProvider loginFor(Access access) {
-        for (var entry :
-                UntrustedJson.parse(access.dockerConfig().getBytes(UTF_8))
-                        .path("auths")
-                        .properties()) {
-            String host =
-                    entry.getKey()
-                            .replaceAll("^https://|/.*", "")
-                            .replace("index.docker.io", "docker.io");
-            if (host.equals(access.host())) {
-                JsonNode fields = entry.getValue();
-                String[] pair =
-                        Base64Text.decode("auth", fields.path("auth").asText()).split(":", 2);
-                return pair.length == 2
-                        ? new UsernamePasswordProvider(pair[0], pair[1])
-                        : new UsernamePasswordProvider(
-                                fields.path("username").asText(), fields.path("password").asText());
-            }
-        }
-        return new NoAuthProvider();
     }
 }

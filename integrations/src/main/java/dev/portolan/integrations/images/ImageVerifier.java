@@ -34,7 +34,7 @@ final class ImageVerifier {
 
     private final ResourceStore store;
     private final InstantSource clock;
-    private final LoadingCache<ImageRegistry.Access, ImageRegistry> registries =
+    private final LoadingCache<RegistryClient.Access, ImageRegistry> registries =
             CacheBuilder.newBuilder()
                     .maximumSize(MAX_REGISTRIES)
                     .build(CacheLoader.from(ImageRegistry::new));
@@ -129,7 +129,7 @@ final class ImageVerifier {
                                                     + " .dockerconfigjson"));
         }
         return registries.getUnchecked(
-                new ImageRegistry.Access(
+                new RegistryClient.Access(
                         ImageReference.registryOf(image.repository()),
                         policy.spec().caBundle(),
                         dockerConfig));

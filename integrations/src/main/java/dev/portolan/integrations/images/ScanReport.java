@@ -23,6 +23,7 @@ import java.util.TreeMap;
  */
 record ScanReport(Instant finished, Map<String, Severity> findings) {
     private static final int SCHEMA_VERSION = 2;
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
     /** Returns empty for another format, in which no findings would be recognized. */
     static Optional<ScanReport> read(JsonNode predicate) {
@@ -46,7 +47,20 @@ record ScanReport(Instant finished, Map<String, Severity> findings) {
                         findings));
     }
 
+    /**
+     * Returns true if the scan certainly ended after a time that another machine's clock has shown.
+     */
+    boolean finishedAfter(Instant time) {
+        return finished.minus(MAX_CLOCK_SKEW).isAfter(time);
+    }
+
     Optional<String> violation(ImagePolicy.ScanRule rule, Instant now) {
+        if (finishedAfter(now)) {
+            return Optional.of(
+                    "its newest scan is from "
+                            + finished
+                            + ", in the future; delete it, and correct the scanner's clock");
+        }
         if (Duration.between(finished, now).compareTo(DurationParser.parse(rule.maxAge())) > 0) {
             return Optional.of(
                     "its newest scan is from "

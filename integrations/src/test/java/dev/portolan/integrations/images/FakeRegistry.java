@@ -23,29 +23,57 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.SSLContext;
 
 /**
  * A registry with the repository {@code shop/web}, bearer tokens and a referrers API with one entry
- * on each page.
+ * on each page. A second server stands for another host.
  */
 final class FakeRegistry implements AutoCloseable {
     private static final String BUNDLE = "application/vnd.dev.sigstore.bundle.v0.3+json";
 
     final CertificateAuthority authority =
             CertificateAuthority.inMemory("test", InstantSource.system());
-    private final HttpsServer server =
-            HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpsServer server = start();
+    private final HttpsServer other = start();
     final String host = "127.0.0.1:" + server.getAddress().getPort();
 
+    /** The Authorization headers that the other host has received. */
+    final Set<String> sentElsewhere = ConcurrentHashMap.newKeySet();
+
+    final AtomicInteger requests = new AtomicInteger();
+
+    /** The WWW-Authenticate header, in which HOST stands for the server that sends it. */
+    volatile String challenge =
+            "Bearer"
+                + " realm=\"https://HOST/token\",service=\"test\",scope=\"repository:shop/web:pull\"";
+
+    /** The Authorization header that earns a token, or empty for anonymous access. */
+    volatile String login = "";
+
+    volatile String token = "pull";
+
+    /**
+     * The status and the Location with which blobs are redirected, with OTHER and DIGEST as
+     * placeholders.
+     */
+    volatile Optional<Map.Entry<Integer, String>> redirect = Optional.empty();
+
     /** The responses, by the path below the repository. */
-    private final Map<String, String> content = new ConcurrentHashMap<>();
+    final Map<String, String> content = new ConcurrentHashMap<>();
 
     private final Multiset<String> referrers = HashMultiset.create();
 
-    FakeRegistry() throws Exception {
+    FakeRegistry() throws Exception {}
+
+    private HttpsServer start() throws Exception {
+        var https =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 authority
@@ -55,10 +83,10 @@ final class FakeRegistry implements AutoCloseable {
                         .getKeyManagers(),
                 null,
                 null);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.createContext("/token", exchange -> respond(exchange, 200, "{\"token\": \"pull\"}"));
-        server.createContext("/v2/", this::serve);
-        server.start();
+        https.setHttpsConfigurator(new HttpsConfigurator(tls));
+        https.createContext("/", this::route);
+        https.start();
+        return https;
     }
 
     /** Points a tag at a new image, and returns its digest. */
@@ -68,8 +96,12 @@ final class FakeRegistry implements AutoCloseable {
         return store("manifests/", manifest);
     }
 
-    /** Attaches a signed statement to an image. The statement is in JSON with single quotes. */
     void attach(String digest, PrivateKey key, String statement) throws GeneralSecurityException {
+        attach(digest, bundle(key, statement), "");
+    }
+
+    /** Signs a statement, which is in JSON with single quotes. */
+    static String bundle(PrivateKey key, String statement) throws GeneralSecurityException {
         String payload = statement.replace('\'', '"');
         var signer =
                 Signature.getInstance(
@@ -78,40 +110,59 @@ final class FakeRegistry implements AutoCloseable {
         signer.update(
                 ("DSSEv1 28 application/vnd.in-toto+json " + payload.length() + " " + payload)
                         .getBytes(UTF_8));
-        attach(
-                digest,
-                Json.tree(
+        return Json.tree(
+                        Map.of(
+                                "dsseEnvelope",
                                 Map.of(
-                                        "dsseEnvelope",
-                                        Map.of(
-                                                "payload",
-                                                Base64Text.encode(payload),
-                                                "signatures",
-                                                List.of(Map.of("sig", signer.sign())))))
-                        .toString());
+                                        "payload",
+                                        Base64Text.encode(payload),
+                                        "signatures",
+                                        List.of(Map.of("sig", signer.sign())))))
+                .toString();
     }
 
-    void attach(String digest, String bundle) {
-        String manifest =
-                Json.tree(
-                                Map.of(
-                                        "layers",
-                                        List.of(
-                                                Map.of(
-                                                        "mediaType",
-                                                        BUNDLE,
-                                                        "size",
-                                                        bundle.length(),
-                                                        "digest",
-                                                        store("blobs/", bundle)))))
-                        .toString();
+    /** Attaches a bundle as cosign 3 does, with an unsigned time of creation. */
+    void attach(String digest, String bundle, String created) {
+        var entry =
+                Map.of(
+                        "digest",
+                        store("manifests/", manifestOf(List.of(bundle))),
+                        "annotations",
+                        Map.of("org.opencontainers.image.created", created));
         content.put(
                 "referrers/" + digest + "?" + referrers.add(digest, 1),
-                Json.tree(
+                Json.tree(Map.of("manifests", List.of(entry))).toString());
+    }
+
+    /**
+     * Lists bundles under a tag: as layers for the suffix {@code .att}, and as referrers for none.
+     */
+    void listUnderTag(String digest, String suffix, List<String> bundles) {
+        var entries =
+                bundles.stream()
+                        .map(bundle ->
+                                Map.of("digest", store("manifests/", manifestOf(List.of(bundle)))))
+                        .toList();
+        content.put(
+                "manifests/" + digest.replace(':', '-') + suffix,
+                suffix.isEmpty()
+                        ? Json.tree(Map.of("manifests", entries)).toString()
+                        : manifestOf(bundles));
+    }
+
+    private String manifestOf(List<String> bundles) {
+        var layers =
+                bundles.stream()
+                        .map(bundle ->
                                 Map.of(
-                                        "manifests",
-                                        List.of(Map.of("digest", store("manifests/", manifest)))))
-                        .toString());
+                                        "mediaType",
+                                        BUNDLE,
+                                        "size",
+                                        bundle.length(),
+                                        "digest",
+                                        store("blobs/", bundle)))
+                        .toList();
+        return Json.tree(Map.of("layers", layers)).toString();
     }
 
     private String store(String folder, String text) {
@@ -120,18 +171,46 @@ final class FakeRegistry implements AutoCloseable {
         return digest;
     }
 
-    private void serve(HttpExchange exchange) throws IOException {
-        if (!"Bearer pull".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
-            exchange.getResponseHeaders()
-                    .set(
-                            "WWW-Authenticate",
-                            "Bearer realm=\"https://"
-                                    + host
-                                    + "/token\",service=\"test\",scope=\"repository:shop/web:pull\"");
-            respond(exchange, 401, "{}");
-            return;
+    private void route(HttpExchange exchange) throws IOException {
+        requests.incrementAndGet();
+        String receiver = exchange.getRequestHeaders().getFirst("Host");
+        String sent =
+                Objects.requireNonNullElse(
+                        exchange.getRequestHeaders().getFirst("Authorization"), "");
+        boolean isOwn = receiver.equals(host);
+        if (!isOwn) {
+            sentElsewhere.add(sent);
         }
-        String path = exchange.getRequestURI().getPath().replace("/v2/shop/web/", "");
+        String issued = isOwn ? token : "foreign";
+        String path = exchange.getRequestURI().getPath();
+        if (path.startsWith("/storage/")) {
+            serve(exchange, path.replace("/storage/", "blobs/"));
+        } else if (path.equals("/token")
+                && sent.equals(isOwn ? login : "")
+                && List.of(exchange.getRequestURI().getQuery().split("&", -1))
+                        .contains("scope=repository:shop/web:pull")) {
+            respond(
+                    exchange,
+                    200,
+                    "{\"%s\": \"%s\"}".formatted(isOwn ? "token" : "access_token", issued));
+        } else if (!sent.equals(challenge.contains("HOST") ? "Bearer " + issued : login)) {
+            exchange.getResponseHeaders()
+                    .set("WWW-Authenticate", challenge.replace("HOST", receiver));
+            respond(exchange, 401, "{}");
+        } else if (isOwn && path.contains("/blobs/") && redirect.isPresent()) {
+            String location =
+                    redirect.get()
+                            .getValue()
+                            .replace("OTHER", "127.0.0.1:" + other.getAddress().getPort())
+                            .replace("DIGEST", path.replaceAll(".*/", ""));
+            exchange.getResponseHeaders().set("Location", location);
+            respond(exchange, redirect.get().getKey(), "{}");
+        } else {
+            serve(exchange, path.replace("/v2/shop/web/", ""));
+        }
+    }
+
+    private void serve(HttpExchange exchange, String path) throws IOException {
         int page =
                 Integer.parseInt(
                         Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "0"));
@@ -145,17 +224,14 @@ final class FakeRegistry implements AutoCloseable {
 
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {
         try (exchange) {
-            boolean isHead = exchange.getRequestMethod().equals("HEAD");
-            exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(status, isHead ? -1 : body.length());
-            if (!isHead) {
-                exchange.getResponseBody().write(body.getBytes(UTF_8));
-            }
+            exchange.sendResponseHeaders(status, body.length());
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
         }
     }
 
     @Override
     public void close() {
         server.stop(0);
+        other.stop(0);
     }
 }

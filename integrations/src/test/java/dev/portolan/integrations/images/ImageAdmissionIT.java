@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.security.GeneralSecurityException;
@@ -33,7 +34,9 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +98,8 @@ class ImageAdmissionIT {
         registry.attach(
                 digest, key.getPrivate(), statement(SIGNATURE, registry.push("other"), "{}"));
         registry.attach(digest, key.getPrivate(), statement(SCAN, digest, "{}"));
-        registry.attach(digest, "{\"payload\": \"?\", \"signatures\": [{\"sig\": \"\"}]}");
-        registry.attach(digest, "[" + "{},".repeat(1_000_000) + "{}]");
+        registry.attach(digest, "{\"payload\": \"?\", \"signatures\": [{\"sig\": \"\"}]}", "");
+        registry.attach(digest, "[" + "{},".repeat(1_000_000) + "{}]", "");
         assertThat(admit(pinned, ""))
                 .contains("violates ImagePolicy signed: none of the policy's keys has signed");
 
@@ -106,7 +109,7 @@ class ImageAdmissionIT {
 
     @Test
     void theNewestScanDecides() throws Exception {
-        policy("scanned", ", 'scan': {'keys': [%s], 'maxSeverity': 'MEDIUM'}".formatted(pem(key)));
+        requireScan();
         registry.attach(
                 digest,
                 key.getPrivate(),
@@ -118,6 +121,139 @@ class ImageAdmissionIT {
         assertThat(admit(image, "")).isEqualTo(pinned);
         scan(1, "HIGH");
         assertThat(admit(image, "")).contains("above MEDIUM: CVE-1 (HIGH)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2030-01-01T00:00:00Z", "2026-04-30T13:00:00+12:00", "yesterday", ""})
+    void anOlderScanThatIsAttachedAgainHidesNoNewerOne(String created) throws Exception {
+        requireScan();
+        scan(1, "HIGH");
+
+        registry.attach(digest, signedScan(2, "LOW"), created);
+
+        assertThat(admit(image, "")).contains("CVE-1 (HIGH)");
+    }
+
+    @Test
+    void manyCopiesOfAnOlderScanHideNoNewerOne() throws Exception {
+        requireScan();
+        scan(1, "HIGH");
+
+        for (int i = 0; i < 16; i++) {
+            registry.attach(digest, signedScan(2, "LOW"), NOW.toString());
+        }
+
+        assertThat(admit(image, "")).contains("more than 16 attestations could be its newest scan");
+    }
+
+    @Test
+    void aPageOfReferrersThatIsTooLargeHidesNoScan() throws Exception {
+        requireScan();
+        registry.listUnderTag(digest, ".att", List.of(signedScan(2, "LOW")));
+
+        registry.content.put(
+                "referrers/" + digest, "{\"manifests\": [" + "{},".repeat(100_000) + "{}]}");
+
+        assertThat(admit(image, "")).contains("referrers is malformed or too large");
+    }
+
+    @Test
+    void earlierDailyScansAreNotDownloaded() throws Exception {
+        requireScan();
+        for (int daysAgo = 20; daysAgo > 0; daysAgo--) {
+            scan(daysAgo, "HIGH");
+        }
+        registry.content.keySet().removeIf(path -> path.startsWith("blobs/"));
+        scan(0, "LOW");
+
+        assertThat(admit(image, "")).isEqualTo(pinned);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".att"})
+    void theSignedTimeAlsoDecidesAmongTheLastScansUnderATag(String suffix) throws Exception {
+        requireScan();
+        List<String> scans = new ArrayList<>(Collections.nCopies(20, signedScan(2, "LOW")));
+        scans.set(10, signedScan(1, "HIGH"));
+
+        registry.listUnderTag(digest, suffix, scans);
+
+        assertThat(admit(image, "")).contains("CVE-1 (HIGH)");
+    }
+
+    @Test
+    void aScanFromTheFutureApprovesNothing() throws Exception {
+        requireScan();
+        scan(-1, "LOW");
+        scan(0, "HIGH");
+
+        assertThat(admit(image, "")).contains("correct the scanner's clock");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Bearer realm='https://HOST/token'",
+                "bearer Service = test , REALM='https://HOST/token?account=ci'",
+                "Bearer scope='repository:a:pull,push"
+                        + " repository:shop/web:pull',realm='https://HOST/token'",
+                "Bearer error_description='no \\'token\\', realm=x', realm='https://HOST/to\\ken'",
+                "Negotiate YQ==, Basic realm='x', Bearer realm='https://HOST/token', Other"
+                        + " realm='y'",
+                "Basic realm='Bearer realm=x'"
+            })
+    void answersAnyFormOfChallenge(String challenge) throws Exception {
+        signInPrivateRegistry();
+        registry.challenge = challenge.replace('\'', '"');
+        assertThat(admit(image, "")).isEqualTo(pinned);
+
+        registry.token = "renewed";
+        assertThat(admit(image, "")).isEqualTo(pinned);
+    }
+
+    @Test
+    void aWrongPasswordIsTriedOnceAndNeverWithoutTls() throws Exception {
+        signInPrivateRegistry();
+        registry.login = "Basic other";
+
+        assertThat(admit(image, "")).contains("access is denied", "the login from credentialsRef");
+        assertThat(registry.requests).hasValue(2);
+
+        registry.challenge = registry.challenge.replace("https", "http");
+        assertThat(admit(image, "")).contains("is not an https URL");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "302, /storage/DIGEST",
+        "303, ../../../../storage/DIGEST",
+        "308, //OTHER/storage/DIGEST",
+        "307, https://OTHER/v2/shop/web/blobs/DIGEST"
+    })
+    void followsARedirectAndKeepsCredentialsFromOtherHosts(int status, String location)
+            throws Exception {
+        signInPrivateRegistry();
+        registry.redirect = Optional.of(Map.entry(status, location));
+
+        assertThat(admit(image, "")).isEqualTo(pinned);
+        assertThat(registry.sentElsewhere).isSubsetOf("", "Bearer foreign");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v2/shop/web/blobs/DIGEST", "http://OTHER/storage/DIGEST"})
+    void aRedirectInACircleOrWithoutTlsFails(String location) throws Exception {
+        signInPrivateRegistry();
+        registry.redirect = Optional.of(Map.entry(307, location));
+
+        assertThat(admit(image, "")).contains("redirects too often, or to plain HTTP");
+    }
+
+    @Test
+    void aHugeManifestIsNotRead() {
+        policy("pin", "");
+        registry.content.put("manifests/1", " ".repeat(5 << 20));
+
+        assertThat(admit(image, "")).contains("cannot be checked in its registry");
     }
 
     @Test
@@ -246,14 +382,43 @@ class ImageAdmissionIT {
                                                 fields))));
     }
 
+    private void requireScan() {
+        policy("scanned", ", 'scan': {'keys': [%s], 'maxSeverity': 'MEDIUM'}".formatted(pem(key)));
+    }
+
+    /** Signs the image, and requires that in a policy with a login. */
+    private void signInPrivateRegistry() throws GeneralSecurityException {
+        String pair = Base64Text.encode("ci:secret");
+        registry.login = "Basic " + pair;
+        registry.attach(digest, key.getPrivate(), statement(SIGNATURE, digest, "{}"));
+        String config =
+                Base64Text.encode(
+                        "{\"auths\": {\"%s\": {\"auth\": \"%s\"}}}".formatted(registry.host, pair));
+        store.write(
+                Write.create(
+                        new ResourceKey(ResourceType.SECRETS, Namespace.of("shop"), "login"),
+                        json("{'data': {'.dockerconfigjson': '%s'}}".formatted(config))));
+        policy(
+                "signed",
+                ", 'credentialsRef': {'namespace': 'shop', 'name': 'login'}, 'signature': {'keys': [%s]}"
+                        .formatted(pem(key)));
+    }
+
     private void scan(int daysAgo, String severity) throws GeneralSecurityException {
+        registry.attach(
+                digest,
+                signedScan(daysAgo, severity),
+                NOW.minus(Duration.ofDays(daysAgo)).toString());
+    }
+
+    private String signedScan(int daysAgo, String severity) throws GeneralSecurityException {
         String report =
                 """
                 {'metadata': {'scanFinishedOn': '%s'}, 'scanner': {'result': {'SchemaVersion': 2,
                  'Results': [{'Vulnerabilities': [{'VulnerabilityID': 'CVE-1', 'Severity': '%s'}]}]}}}
                 """
                         .formatted(NOW.minus(Duration.ofDays(daysAgo)), severity);
-        registry.attach(digest, key.getPrivate(), statement(SCAN, digest, report));
+        return FakeRegistry.bundle(key.getPrivate(), statement(SCAN, digest, report));
     }
 
     private static String statement(String type, String subject, String predicate) {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -407,8 +408,13 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
     /** Returns the ConfigMaps, Secrets and ServiceAccounts among the workload's dependencies. */
     public List<ResourceKey> configuration() {
+        return configuration(_ -> true);
+    }
 
+    /** Returns the part of {@link #configuration()} that passes a filter. */
+    public List<ResourceKey> configuration(Predicate<Dependency> filter) {
         return spec.dependencies().stream()
+                .filter(filter)
                 .map(dependency -> dependency.key(namespace))
                 .filter(key -> CONFIGURATION_TYPES.contains(key.type()))
                 .toList();

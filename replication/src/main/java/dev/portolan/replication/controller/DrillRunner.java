@@ -12,7 +12,6 @@ import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.OverrideResult;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -34,6 +33,7 @@ import dev.portolan.replication.drill.DrillProgress;
 import dev.portolan.replication.operation.OperationUpdate;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
+import dev.portolan.replication.view.CopyPreview;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,19 +160,8 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         if (cluster == null) {
             return new OverrideResult.Applied(workload);
         }
-        Overrides all =
-                ApplicationViewReader.overridesOf(workload, view.placement(), ports.store());
-        OverrideResult result = all.apply(workload, cluster);
-        if (result instanceof OverrideResult.Failed) {
-            return result;
-        }
-        Overrides.Variant variant = all.variantFor(cluster);
-        return Optional.of(all.only(variant.rules()))
-                .filter(rules -> !rules.authors().isEmpty())
-                .flatMap(rules -> ports.admission().denial(workload, rules, cluster))
-                .<OverrideResult>map(denial ->
-                        new OverrideResult.Failed(variant.lastPatchingRule(), member, denial))
-                .orElse(result);
+        return new CopyPreview(ports.store(), ports.admission())
+                .copyOf(workload, view.placement(), cluster);
     }
 
     private Status blocked(RecoveryOperation drill, String message) {

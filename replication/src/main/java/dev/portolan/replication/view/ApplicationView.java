@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
- * @param denials the reasons why admission would deny the workload's copy in a member
+ * @param denials the members that could take over, but would not get an overridden copy
  * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
@@ -63,7 +63,7 @@ public record ApplicationView(
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
         Set<ClusterName> renumbered,
-        Map<ClusterName, String> denials,
+        Map<ClusterName, CopyDenial> denials,
         PlacePermission hookPermission,
         BackupView backups) {
     public ApplicationView {
@@ -315,7 +315,10 @@ public record ApplicationView(
                 .map(PlacementVerdict::reason)
                 .findFirst()
                 .or(() -> otherClaimsIn(member))
-                .or(() -> Optional.ofNullable(denials.get(member)));
+                .or(() ->
+                        Optional.ofNullable(denials.get(member))
+                                .filter(CopyDenial::isOfWorkload)
+                                .map(CopyDenial::reason));
     }
 
     /**
@@ -329,7 +332,7 @@ public record ApplicationView(
                 .findFirst()
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .or(() -> otherClaimsIn(member))
-                .or(() -> Optional.ofNullable(denials.get(member)))
+                .or(() -> Optional.ofNullable(denials.get(member)).map(CopyDenial::reason))
                 .map(reason -> member + " could not run the workload: " + reason);
     }
 

@@ -1,6 +1,7 @@
 package dev.portolan.replication.view;
 
 import com.google.common.base.Throwables;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Maps;
 
 import dev.portolan.model.access.PlacePermission;
@@ -11,7 +12,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
-import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
@@ -81,7 +81,8 @@ public final class ApplicationViewReader {
     private final ExecutorService executor;
     private final PlacementVerdictCache verdictCache;
     private final RuleResolver rules;
-    private final CopyAdmission admission;
+    private final CopyPreview copies;
+    private final CopyDenialCache denialCache;
 
     public ApplicationViewReader(
             ResourceStore store,
@@ -94,10 +95,13 @@ public final class ApplicationViewReader {
         this.store = store;
         this.members = members;
         this.epochs = epochs;
-        this.admission = admission;
         this.executor = executor;
         this.verdictCache = verdictCache;
         fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
+        copies = new CopyPreview(store, admission);
+        // Admission gets as long as a slow member does while the primary asks for a vote.
+        denialCache =
+                new CopyDenialCache(executor, Ticker.systemTicker(), memberTimeout.dividedBy(10));
         // An unreadable binding grants nothing, and the API's authorizer logs it.
         rules = RuleResolver.backedBy(store, (_, _) -> {});
     }
@@ -214,6 +218,14 @@ public final class ApplicationViewReader {
         Optional<Placement> placement =
                 get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read));
         Optional<ReplicationPolicy> policy = policyOf(application);
+        Map<ClusterName, CopyDenial> denials =
+                workload.isEmpty()
+                        ? Map.of()
+                        : denialCache.get(
+                                application.workloadKey(),
+                                successors(application, operations, groups, clusters),
+                                mayStopSoon,
+                                member -> copies.denial(workload.get(), placement, member));
         var view =
                 new ApplicationView(
                         application,
@@ -232,15 +244,27 @@ public final class ApplicationViewReader {
                         retainedCopies(application, operations),
                         workload.map(found -> renumbered(found, placement, clusters))
                                 .orElse(Set.of()),
-                        workload.map(found ->
-                                        admission.knownDenials(
-                                                found,
-                                                () -> overridesOf(found, placement, store),
-                                                clusters.values()))
-                                .orElse(Map.of()),
+                        denials,
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups));
         return new Result(view, surplus);
+    }
+
+    /**
+     * Returns the members that could take over. The primary has its copy, unless an operation has
+     * only just promoted it.
+     */
+    private static List<MemberCluster> successors(
+            ProtectedApplication application,
+            List<RecoveryOperation> operations,
+            List<GroupView> groups,
+            Map<ClusterName, MemberCluster> clusters) {
+        Set<ClusterName> names = involvedIn(application, operations);
+        groups.forEach(group -> names.addAll(group.volumeGroups().keySet()));
+        if (operations.isEmpty()) {
+            application.status().primary().ifPresent(names::remove);
+        }
+        return names.stream().flatMap(name -> Stream.ofNullable(clusters.get(name))).toList();
     }
 
     /**
@@ -269,7 +293,7 @@ public final class ApplicationViewReader {
         if (workload.at("spec", "volumeClaimTemplates").isEmpty()) {
             return Set.of();
         }
-        Overrides all = overridesOf(workload, placement, store);
+        Overrides all = copies.overridesOf(workload, placement);
         if (!all.setsOrdinals()) {
             return Set.of();
         }
@@ -281,22 +305,6 @@ public final class ApplicationViewReader {
                                                 instanceof OverrideResult.Applied(Document copy)
                                         && StatefulSetOrdinals.start(copy) != start)
                 .keySet();
-    }
-
-    /** Returns the rules that change a workload's copies, with their authors. */
-    public static Overrides overridesOf(
-            Document workload, Optional<Placement> placement, ResourceStore store) {
-        Optional<StoredObject> policy =
-                placement
-                        .flatMap(Placement::policyKey)
-                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL));
-        Overrides ofPlacement =
-                policy.flatMap(stored -> parse(stored, Overrides::readPolicy))
-                        .flatMap(Function.identity())
-                        .map(found -> Overrides.forPlaced(found, workload))
-                        .orElse(Overrides.NONE)
-                        .writtenBy(policy.map(StoredObject::content).flatMap(PolicyAuthor::of));
-        return OverridePolicies.in(workload.namespace(), store).after(ofPlacement, workload);
     }
 
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */

@@ -20,12 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -122,6 +126,40 @@ class MemberRolesIT {
             assertThat(federation.status().replicas())
                     .singleElement()
                     .matches(ReplicaStatus::verified);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"StatefulSet, fra", "ConfigMap, lon"})
+    void aDeniedCopyDegradesButOnlyThatOfTheWorkloadStopsAFailover(String kind, String primary)
+            throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "par")) {
+            protect(federation);
+            Set<String> checked = ConcurrentHashMap.newKeySet();
+
+            federation.admitOverridesWith((template, _, member) -> {
+                checked.add(member.name().value());
+                return Optional.of("no labels").filter(_ -> template.kind().equals(kind));
+            });
+            federation.startLeader(2);
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Degraded")
+                                    && status.reason().contains("member lon: no labels"));
+            assertThat(checked).containsExactly("lon");
+
+            federation.request("move", "'type': 'Relocate', 'target': 'par'");
+            await().until(() -> federation.operation("move").hasEnded());
+            assertThat(federation.operation("move").message()).contains("member par: no labels");
+
+            federation.isolate("fra");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.reason().contains("may run the workload; override")
+                                    || status.phase().equals("FailingOver"));
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo(primary);
         }
     }
 

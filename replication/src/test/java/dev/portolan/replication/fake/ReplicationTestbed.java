@@ -19,6 +19,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
@@ -93,6 +94,7 @@ public final class ReplicationTestbed implements AutoCloseable {
 
     private volatile Duration skipped = Duration.ZERO;
     private volatile Optional<String> deviceFailure = Optional.empty();
+    private volatile CopyAdmission admission = CopyAdmission.NONE;
     private volatile Runnable beforeArchive = () -> {};
     private final InstantSource clock = () -> Instant.now().plus(skipped);
     private final PeerAuthority authority = PeerAuthority.create(clock.instant());
@@ -297,7 +299,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         new FakeVolumeMemberPort(members),
                         epochs,
                         _ -> preview(),
-                        CopyAdmission.NONE,
+                        (template, rules, member) -> admission.denial(template, rules, member),
                         sink,
                         clock);
         var options =
@@ -512,6 +514,32 @@ public final class ReplicationTestbed implements AutoCloseable {
                    "jsonPatch": [{"op": "add", "path": "/spec/ordinals", "value": {"start": 100}}]}]}}
                 """
                         .formatted(member));
+    }
+
+    /**
+     * Gives the workload a ConfigMap, and has a tenant's override of both checked by an admission.
+     */
+    public void admitOverridesWith(CopyAdmission check) {
+        admission = check;
+        put(
+                new ResourceKey(ResourceType.CONFIG_MAPS, SHOP, "settings"),
+                """
+                {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"namespace": "shop", "name": "settings"}}
+                """);
+        ResourceKey placement =
+                store.list(ResourceType.PLACEMENTS, SHOP, ReadConsistency.LOCAL)
+                        .items()
+                        .getFirst()
+                        .key();
+        var dependency = new Placement.Dependency("", "configmaps", "settings", List.of());
+        editSpec(placement, spec -> spec.putArray("dependencies").add(Json.tree(dependency)));
+        put(
+                new ResourceKey(ResourceType.OVERRIDE_POLICIES, SHOP, "labels"),
+                """
+                {"metadata": {"namespace": "shop", "name": "labels"}, "status": {"author": {"user": "ann"}},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "StatefulSet"}, {"apiVersion": "v1", "kind": "ConfigMap"}],
+                  "overrides": [{"name": "r", "labels": {"set": {"a": "b"}}}]}}
+                """);
     }
 
     /** Lets a policy place the workload whose author has the verb {@code place} on one member. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,11 +38,6 @@ public interface AdmissionPlugin {
      */
     default void validateChangedCopy(
             Document template, Supplier<Optional<Copy>> previous, Document copy) {}
-
-    /** Returns false if no copy in a namespace can be denied, so that none has to be rendered. */
-    default boolean validatesCopiesIn(Namespace namespace) {
-        return false;
-    }
 
     /** A template, and one member's copy of it. */
     record Copy(Document template, Document content) {}

@@ -10,15 +10,12 @@ import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,38 +83,6 @@ final class OverriddenCopyCheck implements CopyAdmission {
                                 .findFirst())
                 .map(message ->
                         kind.type().holdsSecrets() ? "admission denies the result" : message);
-    }
-
-    @Override
-    public Map<ClusterName, String> knownDenials(
-            Document template, Supplier<Overrides> overrides, Collection<MemberCluster> members) {
-        Overrides all =
-                dynamic.plugin().validatesCopiesIn(template.namespace())
-                        ? overrides.get()
-                        : Overrides.NONE;
-        if (all.authors().isEmpty()) {
-            return Map.of();
-        }
-        Map<Overrides.Variant, Optional<String>> byVariant = new HashMap<>();
-        Map<ClusterName, String> denials = new HashMap<>();
-        for (MemberCluster member : members) {
-            byVariant
-                    .computeIfAbsent(
-                            all.variantFor(member),
-                            variant -> knownDenial(template, all.only(variant.rules()), member))
-                    .ifPresent(reason -> denials.put(member.name(), reason));
-        }
-        return denials;
-    }
-
-    /** As in propagation, the rules of administrators alone are not checked again. */
-    private Optional<String> knownDenial(
-            Document template, Overrides overrides, MemberCluster member) {
-        return !overrides.authors().isEmpty()
-                        && overrides.apply(template, member)
-                                instanceof OverrideResult.Applied(Document copy)
-                ? refusal(() -> dynamic.plugin().validateCopy(template, copy))
-                : Optional.empty();
     }
 
     private Optional<String> newDenial(
