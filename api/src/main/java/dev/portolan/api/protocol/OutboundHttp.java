@@ -76,8 +76,8 @@ public final class OutboundHttp {
     }
 
     /**
-     * Gets an https URL, and follows a few redirects. The JDK follows none to plain HTTP, and keeps
-     * the Authorization header from other origins.
+     * Gets an https URL, and follows a few redirects. The JDK follows none to plain HTTP, and drops
+     * the Authorization header on the way to another origin.
      *
      * @param request a request with a timeout, which covers the whole response
      * @param caBundle as for {@link #postReview}

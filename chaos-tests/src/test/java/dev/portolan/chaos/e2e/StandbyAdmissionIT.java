@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import java.time.Instant;
 import java.util.Map;
@@ -16,6 +19,7 @@ import java.util.Map;
 /** A tenant's override changes PostgreSQL in its standby, and admission later denies that copy. */
 @EndToEnd
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StandbyAdmissionIT {
     private static final String OVERRIDE =
             """
@@ -101,7 +105,7 @@ class StandbyAdmissionIT {
     @Test
     void aFailoverWaitsUntilAnAdmissionPolicyAllowsTheCopy() {
         deny(LABEL, ADMISSION_POLICY, "this label is reserved");
-        assertThat(postgres.dr("relocate", "--to", standby()).toString())
+        assertThat(postgres.dr("relocate", "--to", standby(), "--yes").toString())
                 .contains("this label is reserved");
         String epoch = postgres.status("epoch");
 
@@ -112,11 +116,33 @@ class StandbyAdmissionIT {
                     assertThat(postgres.status("epoch")).isEqualTo(epoch);
                     allow();
                 });
+    }
 
-        // A former primary keeps no copy with which it could start without admission.
+    /** With {@code whenDeleted: Delete}, a former primary keeps a stopped copy. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aMemberThatStillHasACopyStartsItDespiteADenial() {
+        postgres.control().as("edda").apply(OVERRIDE.formatted(standby(), LABEL));
+        postgres.control()
+                .run(
+                        "patch",
+                        "statefulset/postgres",
+                        "-p",
+                        "spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}}");
         eventually(() ->
-                assertThat(postgres.on(standby()).run("get", "statefulsets", "-o", "name"))
-                        .isEmpty());
+                assertThat(
+                                postgres.onPrimary()
+                                        .field("statefulset/postgres", "{.spec..whenDeleted}"))
+                        .isEqualTo("Delete"));
+        postgres.failOver(MemberFault.PARTITION);
+        postgres.control().as("edda").apply(OVERRIDE.formatted(standby(), LABEL));
+        postgres.control().apply(ADMISSION_POLICY);
+        postgres.awaitCopyOfNow();
+
+        postgres.failOver(MemberFault.PARTITION);
+
+        assertThat(postgres.onPrimary().get("statefulset/postgres").labels())
+                .doesNotContainKey("standby");
     }
 
     private String standby() {

@@ -3,7 +3,9 @@ package dev.portolan.integrations.images;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -21,6 +23,11 @@ import java.util.stream.Stream;
 record CosignArtifacts(ImageRegistry registry, String repository, String digest, Semaphore turn) {
     /** The layers that one search downloads. */
     private static final int MAX_LAYERS = 16;
+
+    /**
+     * The valid scans that are compared under a tag. More would stop no pusher, who can rewrite it.
+     */
+    private static final int MAX_TAGGED_SCANS = 4;
 
     private static final int MAX_SIGNATURE_BYTES = 64 << 10;
     private static final String BUNDLE = "application/vnd.dev.sigstore.bundle.v0.3+json";
@@ -76,61 +83,72 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
     /**
      * Returns the scan with the latest signed time. Under a tag, only the last ones are compared.
      *
-     * <p>A referrer's time of creation is unsigned, but nobody can change it in the manifest that
-     * the signer has pushed. A newer scan therefore has a referrer from after the best scan so far,
-     * and the earlier referrers need not be read.
-     *
      * @throws IOException also if too many referrers could hold a newer scan
      */
     Optional<ScanReport> newestScan(TrustedKeys keys) throws IOException, InterruptedException {
-        Optional<ScanReport> newest = newestTaggedScan(keys);
-        ImageRegistry.Referrers referrers = referrers(SCAN);
-        int downloads = 0;
-        for (ImageRegistry.Referrer referrer : referrers.oldestFirst().reversed()) {
-            Optional<JsonNode> layer =
-                    newest.filter(scan -> scan.finishedAfter(referrer.created())).isPresent()
-                            ? Optional.empty()
-                            : bundleOf(referrer, SCAN);
-            if (layer.isEmpty()) {
-                continue;
-            }
-            if (++downloads <= MAX_LAYERS) {
-                newest = newerScan(newest, layer.get(), keys);
-            } else if (referrers.isTagged() || newest.isEmpty()) {
-                break;
-            } else {
-                throw new IOException(
-                        "more than "
-                                + MAX_LAYERS
-                                + " attestations could be its newest scan, so delete those that you"
-                                + " do not need");
-            }
-        }
-        return newest;
+        return Stream.concat(attachedScans(keys).stream(), bundledScans(keys).stream())
+                .max(Comparator.comparing(ScanReport::finished));
     }
 
-    private Optional<ScanReport> newestTaggedScan(TrustedKeys keys)
+    /** Returns the last scans in the format of cosign 2. */
+    private List<ScanReport> attachedScans(TrustedKeys keys)
             throws IOException, InterruptedException {
-        List<JsonNode> layers =
+        Iterator<JsonNode> layers =
                 layersOfTag(".att").reversed().stream()
                         .filter(layer ->
                                 layer.at("/annotations/predicateType").asText(SCAN).equals(SCAN))
                         .limit(MAX_LAYERS)
-                        .toList();
-        Optional<ScanReport> newest = Optional.empty();
-        for (JsonNode layer : layers) {
-            newest = newerScan(newest, layer, keys);
+                        .iterator();
+        List<ScanReport> scans = new ArrayList<>();
+        while (layers.hasNext() && scans.size() < MAX_TAGGED_SCANS) {
+            scanIn(layers.next(), keys).ifPresent(scans::add);
         }
-        return newest;
+        return scans;
     }
 
-    private Optional<ScanReport> newerScan(
-            Optional<ScanReport> known, JsonNode layer, TrustedKeys keys)
+    /**
+     * Returns the scans among the referrers that could be the newest.
+     *
+     * <p>A referrer's time of creation is unsigned, but nobody can change it in the manifest that
+     * the signer has pushed. So a referrer from before a known scan holds no newer one.
+     */
+    private List<ScanReport> bundledScans(TrustedKeys keys)
             throws IOException, InterruptedException {
-        Optional<ScanReport> found =
-                read(layer, blob -> predicate(blob, SCAN, keys).flatMap(ScanReport::read));
-        return Stream.concat(known.stream(), found.stream())
-                .max(Comparator.comparing(ScanReport::finished));
+        ImageRegistry.Referrers referrers = referrers(SCAN);
+        List<ScanReport> scans = new ArrayList<>();
+        int downloads = 0;
+        for (ImageRegistry.Referrer referrer : referrers.oldestFirst().reversed()) {
+            boolean hasEnough =
+                    referrers.isTagged()
+                            ? scans.size() == MAX_TAGGED_SCANS || downloads == MAX_LAYERS
+                            : scans.stream()
+                                    .anyMatch(scan -> scan.finishedAfter(referrer.created()));
+            if (hasEnough) {
+                break;
+            }
+            Optional<JsonNode> layer = bundleOf(referrer, SCAN);
+            if (layer.isEmpty()) {
+                continue;
+            }
+            if (++downloads > MAX_LAYERS) {
+                throw new IOException(
+                        "more than "
+                                + MAX_LAYERS
+                                + " attestations could be its newest scan, and the policy's keys"
+                                + " have signed "
+                                + scans.size()
+                                + " of the last "
+                                + MAX_LAYERS
+                                + "; delete those that you do not need");
+            }
+            scanIn(layer.get(), keys).ifPresent(scans::add);
+        }
+        return scans;
+    }
+
+    private Optional<ScanReport> scanIn(JsonNode layer, TrustedKeys keys)
+            throws IOException, InterruptedException {
+        return read(layer, blob -> predicate(blob, SCAN, keys).flatMap(ScanReport::read));
     }
 
     private List<JsonNode> layersOfTag(String suffix) throws IOException {

@@ -96,11 +96,12 @@ final class RegistryClient {
     byte[] bodyOf(HttpResponse<byte[]> response) throws IOException {
         if (DENIED.contains(response.statusCode())) {
             throw new IOException(
-                    "access is denied "
+                    response.uri().getHost()
+                            + " denies access, or the repository does not exist ("
                             + (login.isEmpty()
-                                    ? "without a login, which no credentialsRef has for this host"
-                                    : "with the login from credentialsRef")
-                            + ", or the repository does not exist");
+                                    ? "no credentialsRef has a login for the registry"
+                                    : "credentialsRef has a login for the registry")
+                            + ")");
         }
         if (response.statusCode() != 200) {
             throw new IOException("the response has the status " + response.statusCode());
@@ -110,7 +111,7 @@ final class RegistryClient {
 
     private Optional<String> answer(HttpHeaders denial, String path, Optional<String> credentials)
             throws IOException {
-        Optional<Challenge> bearer = Challenge.find(denial, "Bearer");
+        Optional<AuthChallenge> bearer = AuthChallenge.find(denial, "Bearer");
         if (bearer.isEmpty()) {
             return credentials;
         }

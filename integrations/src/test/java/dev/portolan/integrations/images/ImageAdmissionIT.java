@@ -174,11 +174,12 @@ class ImageAdmissionIT {
     void theSignedTimeAlsoDecidesAmongTheLastScansUnderATag(String suffix) throws Exception {
         requireScan();
         List<String> scans = new ArrayList<>(Collections.nCopies(20, signedScan(2, "LOW")));
-        scans.set(10, signedScan(1, "HIGH"));
+        scans.set(16, signedScan(1, "HIGH"));
 
         registry.listUnderTag(digest, suffix, scans);
 
         assertThat(admit(image, "")).contains("CVE-1 (HIGH)");
+        assertThat(registry.requests).hasValueLessThan(15);
     }
 
     @Test
@@ -203,7 +204,7 @@ class ImageAdmissionIT {
                 "Basic realm='Bearer realm=x'"
             })
     void answersAnyFormOfChallenge(String challenge) throws Exception {
-        signInPrivateRegistry();
+        requireLoginAndSignature();
         registry.challenge = challenge.replace('\'', '"');
         assertThat(admit(image, "")).isEqualTo(pinned);
 
@@ -213,10 +214,11 @@ class ImageAdmissionIT {
 
     @Test
     void aWrongPasswordIsTriedOnceAndNeverWithoutTls() throws Exception {
-        signInPrivateRegistry();
+        requireLoginAndSignature();
         registry.login = "Basic other";
 
-        assertThat(admit(image, "")).contains("access is denied", "the login from credentialsRef");
+        assertThat(admit(image, ""))
+                .contains("127.0.0.1 denies access", "(credentialsRef has a login");
         assertThat(registry.requests).hasValue(2);
 
         registry.challenge = registry.challenge.replace("https", "http");
@@ -232,7 +234,7 @@ class ImageAdmissionIT {
     })
     void followsARedirectAndKeepsCredentialsFromOtherHosts(int status, String location)
             throws Exception {
-        signInPrivateRegistry();
+        requireLoginAndSignature();
         registry.redirect = Optional.of(Map.entry(status, location));
 
         assertThat(admit(image, "")).isEqualTo(pinned);
@@ -242,7 +244,7 @@ class ImageAdmissionIT {
     @ParameterizedTest
     @ValueSource(strings = {"/v2/shop/web/blobs/DIGEST", "http://OTHER/storage/DIGEST"})
     void aRedirectInACircleOrWithoutTlsFails(String location) throws Exception {
-        signInPrivateRegistry();
+        requireLoginAndSignature();
         registry.redirect = Optional.of(Map.entry(307, location));
 
         assertThat(admit(image, "")).contains("redirects too often, or to plain HTTP");
@@ -387,7 +389,7 @@ class ImageAdmissionIT {
     }
 
     /** Signs the image, and requires that in a policy with a login. */
-    private void signInPrivateRegistry() throws GeneralSecurityException {
+    private void requireLoginAndSignature() throws GeneralSecurityException {
         String pair = Base64Text.encode("ci:secret");
         registry.login = "Basic " + pair;
         registry.attach(digest, key.getPrivate(), statement(SIGNATURE, digest, "{}"));

@@ -160,7 +160,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
         if (cluster == null) {
             return new OverrideResult.Applied(workload);
         }
-        return new CopyPreview(ports.store(), ports.admission())
+        return new CopyPreview(ports.store(), ports.members(), ports.admission())
                 .copyOf(workload, view.placement(), cluster);
     }
 

@@ -76,6 +76,10 @@ final class FailoverDecider {
             return waiting(state, problem + "; " + turn.get());
         }
         Optional<ClusterName> successor = selectSuccessor(state, lostAt);
+        if (successor.filter(context.view()::awaitsCopyCheck).isPresent()) {
+            return waiting(
+                    state, problem + "; admission is checking the copy for " + successor.get());
+        }
         if (successor.isPresent()) {
             String cause =
                     state.grant().primary() + " has not been ready for " + formatSeconds(outage);

@@ -35,6 +35,7 @@ final class PlannedMoveDecider {
      */
     Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
         return dueMove(state)
+                .filter(move -> !state.view().awaitsCopyCheck(move.target()))
                 .filter(move ->
                         groupsToMove(state, move)
                                 .allMatch(group ->
@@ -143,7 +144,8 @@ final class PlannedMoveDecider {
             return abort(state, obstacle.get());
         }
         if (move.isEmpty()) {
-            return abort(state, "the move was cancelled, or its target is no longer ready");
+            return abort(
+                    state, "the move was cancelled, or its target is no longer ready or allowed");
         }
         if (waited.compareTo(options.stepDownTimeout()) >= 0) {
             return abort(
@@ -186,7 +188,11 @@ final class PlannedMoveDecider {
                         FailoverReadiness.reportOf(group, move.target())
                                 .or(() -> sourceFailure(group)))
                 .flatMap(Optional::stream)
-                .findFirst();
+                .findFirst()
+                .or(() ->
+                        state.view()
+                                .workloadDenialIn(move.target())
+                                .filter(_ -> !state.view().isGrantedTo(move.target())));
     }
 
     /** Returns the reason why the source cannot take its final snapshot. */

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
- * @param denials the members that could take over, but would not get an overridden copy
+ * @param copyChecks the checks of overridden copies, for the ready members that could take over
  * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
@@ -63,7 +63,7 @@ public record ApplicationView(
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
         Set<ClusterName> renumbered,
-        Map<ClusterName, CopyDenial> denials,
+        Map<ClusterName, CopyCheck> copyChecks,
         PlacePermission hookPermission,
         BackupView backups) {
     public ApplicationView {
@@ -74,7 +74,7 @@ public record ApplicationView(
         cohort = List.copyOf(cohort);
         retained = List.copyOf(retained);
         renumbered = Set.copyOf(renumbered);
-        denials = Map.copyOf(denials);
+        copyChecks = Map.copyOf(copyChecks);
     }
 
     /**
@@ -303,8 +303,8 @@ public record ApplicationView(
 
     /**
      * Returns the reason why the workload must not move to a member by itself: the member is
-     * drained, tainted or left out by the policy, or its author may no longer use it. A move that
-     * has begun goes on.
+     * drained, tainted or left out by the policy, its author may no longer use it, or it would not
+     * get the workload. A move that has begun goes on.
      */
     public Optional<String> barrierTo(ClusterName member) {
         if (isGrantedTo(member) || application.status().primary().equals(Optional.of(member))) {
@@ -315,10 +315,26 @@ public record ApplicationView(
                 .map(PlacementVerdict::reason)
                 .findFirst()
                 .or(() -> otherClaimsIn(member))
-                .or(() ->
-                        Optional.ofNullable(denials.get(member))
-                                .filter(CopyDenial::isOfWorkload)
-                                .map(CopyDenial::reason));
+                .or(() -> workloadDenialIn(member));
+    }
+
+    /** Returns the reason why a member would not get the workload's overridden copy. */
+    public Optional<String> workloadDenialIn(ClusterName member) {
+        return denialIn(member).filter(CopyDenial::isOfWorkload).map(CopyDenial::reason);
+    }
+
+    /**
+     * Returns true if a move to a member must not begin yet, because its copies are being checked.
+     */
+    public boolean awaitsCopyCheck(ClusterName member) {
+        return !isGrantedTo(member)
+                && Optional.ofNullable(copyChecks.get(member))
+                        .filter(CopyCheck::isRunning)
+                        .isPresent();
+    }
+
+    private Optional<CopyDenial> denialIn(ClusterName member) {
+        return Optional.ofNullable(copyChecks.get(member)).flatMap(CopyCheck::denial);
     }
 
     /**
@@ -332,7 +348,7 @@ public record ApplicationView(
                 .findFirst()
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .or(() -> otherClaimsIn(member))
-                .or(() -> Optional.ofNullable(denials.get(member)).map(CopyDenial::reason))
+                .or(() -> denialIn(member).map(CopyDenial::reason))
                 .map(reason -> member + " could not run the workload: " + reason);
     }
 

@@ -98,10 +98,11 @@ public final class ApplicationViewReader {
         this.executor = executor;
         this.verdictCache = verdictCache;
         fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
-        copies = new CopyPreview(store, admission);
-        // Admission gets as long as a slow member does while the primary asks for a vote.
+        copies = new CopyPreview(store, members, admission);
+        // A primary's request for a vote may already have waited a tenth of the timeout for a
+        // member.
         denialCache =
-                new CopyDenialCache(executor, Ticker.systemTicker(), memberTimeout.dividedBy(10));
+                new CopyDenialCache(executor, Ticker.systemTicker(), memberTimeout.dividedBy(20));
         // An unreadable binding grants nothing, and the API's authorizer logs it.
         rules = RuleResolver.backedBy(store, (_, _) -> {});
     }
@@ -218,14 +219,19 @@ public final class ApplicationViewReader {
         Optional<Placement> placement =
                 get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read));
         Optional<ReplicationPolicy> policy = policyOf(application);
-        Map<ClusterName, CopyDenial> denials =
+        Map<ClusterName, CopyCheck> copyChecks =
                 workload.isEmpty()
                         ? Map.of()
                         : denialCache.get(
                                 application.workloadKey(),
                                 successors(application, operations, groups, clusters),
                                 mayStopSoon,
-                                member -> copies.denial(workload.get(), placement, member));
+                                member ->
+                                        copies.denial(
+                                                application.workloadKey(),
+                                                workload.get(),
+                                                placement,
+                                                member));
         var view =
                 new ApplicationView(
                         application,
@@ -244,7 +250,7 @@ public final class ApplicationViewReader {
                         retainedCopies(application, operations),
                         workload.map(found -> renumbered(found, placement, clusters))
                                 .orElse(Set.of()),
-                        denials,
+                        copyChecks,
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups));
         return new Result(view, surplus);
@@ -264,7 +270,10 @@ public final class ApplicationViewReader {
         if (operations.isEmpty()) {
             application.status().primary().ifPresent(names::remove);
         }
-        return names.stream().flatMap(name -> Stream.ofNullable(clusters.get(name))).toList();
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(clusters.get(name)))
+                .filter(MemberCluster::isReady)
+                .toList();
     }
 
     /**

@@ -13,17 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The last known {@link CopyDenial} of each protected workload in each member that could take it
@@ -36,95 +37,94 @@ import java.util.function.Supplier;
 final class CopyDenialCache {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDenialCache.class);
 
-    /** The pause between two checks. */
+    /**
+     * The time for which a result is used. It starts at the first read, so that even a slow reader
+     * sees each result.
+     */
     private static final Duration TTL = Duration.ofSeconds(10);
 
+    private static final Duration TTL_BEFORE_MOVE = Duration.ofSeconds(2);
     private static final Duration EVICT_AFTER = Duration.ofMinutes(5);
 
     private record Key(ResourceKey workload, ClusterName member) {}
 
-    private record Result(Optional<CopyDenial> denial, long endNanos) {}
-
-    /** A running or finished check. A reader waits for it until {@code deadlineNanos}. */
-    private record Check(
-            CompletableFuture<Result> result, Optional<CopyDenial> previous, long deadlineNanos) {}
-
     private final Executor executor;
     private final Ticker ticker;
     private final Duration maxWait;
-    private final Cache<Key, Check> checks;
+    private final Cache<Key, Slot> slots;
 
     CopyDenialCache(Executor executor, Ticker ticker, Duration maxWait) {
         this.executor = executor;
         this.ticker = ticker;
         this.maxWait = maxWait;
-        checks = CacheBuilder.newBuilder().ticker(ticker).expireAfterAccess(EVICT_AFTER).build();
+        slots = CacheBuilder.newBuilder().ticker(ticker).expireAfterAccess(EVICT_AFTER).build();
     }
 
     /**
-     * Starts the checks that are due, waits for them briefly, and returns the denials by member.
+     * Starts the checks that are due, and waits for them briefly.
      *
-     * @param fresh true to repeat even a recent check, as before a move
+     * @param fresh true to accept only a very recent result, as before a move
      */
-    Map<ClusterName, CopyDenial> get(
+    Map<ClusterName, CopyCheck> get(
             ResourceKey workload,
             List<MemberCluster> members,
             boolean fresh,
             Function<MemberCluster, Optional<CopyDenial>> preview)
             throws InterruptedException {
-        Map<ClusterName, Check> current = new HashMap<>();
+        List<Slot> current = new ArrayList<>();
         for (MemberCluster member : members) {
-            current.put(
-                    member.name(),
-                    checks.asMap()
-                            .compute(
-                                    new Key(workload, member.name()),
-                                    (key, last) ->
-                                            renew(key, last, fresh, () -> preview.apply(member))));
+            Slot slot = slots.asMap().computeIfAbsent(new Key(workload, member.name()), Slot::new);
+            slot.startIfOlderThan(fresh ? TTL_BEFORE_MOVE : TTL, () -> preview.apply(member));
+            current.add(slot);
         }
-        Map<ClusterName, CopyDenial> denials = new HashMap<>();
-        for (var entry : current.entrySet()) {
-            resultOf(entry.getValue()).ifPresent(denial -> denials.put(entry.getKey(), denial));
+        Map<ClusterName, CopyCheck> checks = new HashMap<>();
+        for (Slot slot : current) {
+            checks.put(slot.key.member(), slot.read());
         }
-        return denials;
+        return checks;
     }
 
-    private Check renew(
-            Key key, @Nullable Check last, boolean fresh, Supplier<Optional<CopyDenial>> preview) {
-        if (last != null && !isDue(last, fresh)) {
-            return last;
+    /** The checks of one workload in one member. Its own lock guards its fields. */
+    private final class Slot {
+        private final Key key;
+        private Optional<CopyDenial> denial = Optional.empty();
+        private @Nullable FutureTask<Optional<CopyDenial>> running;
+
+        /** The start of the running check, or else the first read of the last result. */
+        private long sinceNanos = ticker.read() - TTL.toNanos();
+
+        Slot(Key key) {
+            this.key = key;
         }
-        Optional<CopyDenial> previous =
-                last == null ? Optional.empty() : last.result().resultNow().denial();
-        CompletableFuture<Result> result =
-                CompletableFuture.supplyAsync(preview, executor)
-                        .exceptionally(failure -> {
-                            LOG.warn(
-                                    "event=copy-not-checked object=\"{}\" member={} reason=\"{}\"",
-                                    key.workload(),
-                                    key.member(),
-                                    failure.getMessage());
-                            return previous;
-                        })
-                        .thenApply(denial -> new Result(denial, ticker.read()));
-        return new Check(result, previous, ticker.read() + maxWait.toNanos());
-    }
 
-    private boolean isDue(Check check, boolean fresh) {
-        return check.result().isDone()
-                && (fresh
-                        || ticker.read() - check.result().resultNow().endNanos() >= TTL.toNanos());
-    }
+        synchronized void startIfOlderThan(Duration ttl, Callable<Optional<CopyDenial>> check) {
+            if (running == null && ticker.read() - sinceNanos >= ttl.toNanos()) {
+                running = new FutureTask<>(check);
+                sinceNanos = ticker.read();
+                executor.execute(running);
+            }
+        }
 
-    private Optional<CopyDenial> resultOf(Check check) throws InterruptedException {
-        try {
-            return check.result()
-                    .get(check.deadlineNanos() - ticker.read(), TimeUnit.NANOSECONDS)
-                    .denial();
-        } catch (TimeoutException e) {
-            return check.previous();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a failed check has a result", e);
+        synchronized CopyCheck read() throws InterruptedException {
+            if (running != null) {
+                try {
+                    denial =
+                            running.get(
+                                    sinceNanos + maxWait.toNanos() - ticker.read(),
+                                    TimeUnit.NANOSECONDS);
+                } catch (TimeoutException e) {
+                    return new CopyCheck(denial, true);
+                } catch (ExecutionException e) {
+                    LOG.warn(
+                            "event=copy-not-checked object=\"{}\" member={} reason=\"{}\"",
+                            key.workload(),
+                            key.member(),
+                            e.getMessage());
+                }
+                running = null;
+                sinceNanos = ticker.read();
+            }
+            return new CopyCheck(denial, false);
         }
     }
 }

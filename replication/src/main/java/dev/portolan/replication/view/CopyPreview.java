@@ -1,8 +1,8 @@
 package dev.portolan.replication.view;
 
 import dev.portolan.model.access.PolicyAuthor;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
@@ -14,9 +14,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -25,7 +25,7 @@ import java.util.function.Function;
  * Finds out what overrides and admission would make of a workload in a member that does not have it
  * yet. Thread-safe.
  */
-public record CopyPreview(ResourceStore store, CopyAdmission admission) {
+public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission admission) {
     /**
      * Returns the workload as it would run in the member after a failover. May block on webhooks.
      */
@@ -35,31 +35,62 @@ public record CopyPreview(ResourceStore store, CopyAdmission admission) {
     }
 
     /**
-     * Returns the reason why the member would not get the workload or its configuration. May block
-     * on webhooks.
+     * Returns the reason why the member would lack the workload or its configuration. A copy that
+     * it already has will do, because propagation keeps and starts that. May block on webhooks and
+     * on the member.
      */
     Optional<CopyDenial> denial(
-            Document workload, Optional<Placement> placement, MemberCluster member) {
-        if (copyOf(workload, placement, member) instanceof OverrideResult.Failed failed) {
+            ResourceKey key,
+            Document workload,
+            Optional<Placement> placement,
+            MemberCluster member) {
+        if (copyOf(workload, placement, member) instanceof OverrideResult.Failed failed
+                && members.get(member.name(), key).isEmpty()) {
             return Optional.of(new CopyDenial(failed.message(), true));
         }
-        for (Document dependency : configurationOf(placement, member.name())) {
-            if (admitted(
-                            dependency,
-                            overridesOf(dependency, placement, Overrides::forDependency),
-                            member)
-                    instanceof OverrideResult.Failed failed) {
-                return Optional.of(
-                        new CopyDenial(
-                                dependency.kind()
-                                        + " "
-                                        + dependency.name()
-                                        + ": "
-                                        + failed.message(),
-                                false));
-            }
+        return placement.flatMap(placed ->
+                placed.configuration(dependency -> dependency.goesTo(member.name())).stream()
+                        .flatMap(dependency ->
+                                configurationDenial(dependency, placed, member).stream())
+                        .findFirst());
+    }
+
+    private Optional<CopyDenial> configurationDenial(
+            ResourceKey key, Placement placement, MemberCluster member) {
+        Document template = get(key).orElse(null);
+        if (template == null) {
+            return Optional.empty();
+        }
+        Overrides rules = overridesOf(template, Optional.of(placement), Overrides::forDependency);
+        if (admitted(template, rules, member) instanceof OverrideResult.Failed failed
+                && !hasOtherRules(key, template, placement)
+                && members.get(member.name(), key).isEmpty()) {
+            return Optional.of(
+                    new CopyDenial(
+                            template.kind() + " " + key.name() + ": " + failed.message(), false));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns true if a dependency is placed by itself, or also follows the workload of another
+     * policy. Further rules may then mend its copy.
+     */
+    private boolean hasOtherRules(ResourceKey key, Document template, Placement placement) {
+        return store
+                .list(ResourceType.PLACEMENTS, key.namespace(), ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read).stream())
+                .anyMatch(other ->
+                        places(other, template)
+                                || (other.configuration().contains(key)
+                                        && !other.policyKey().equals(placement.policyKey())));
+    }
+
+    private static boolean places(Placement placement, Document template) {
+        Placement.Target target = placement.spec().workload();
+        return target.kind().equals(template.kind()) && target.name().equals(template.name());
     }
 
     /** Returns the rules that change a workload's copies, with their authors. */
@@ -96,14 +127,6 @@ public record CopyPreview(ResourceStore store, CopyAdmission admission) {
                         new OverrideResult.Failed(
                                 variant.lastPatchingRule(), member.name(), denial))
                 .orElse(result);
-    }
-
-    private List<Document> configurationOf(Optional<Placement> placement, ClusterName member) {
-        return placement.stream()
-                .flatMap(placed ->
-                        placed.configuration(dependency -> dependency.goesTo(member)).stream())
-                .flatMap(key -> get(key).stream())
-                .toList();
     }
 
     private Optional<Document> get(ResourceKey key) {

@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -160,6 +161,29 @@ class MemberRolesIT {
                             status.reason().contains("may run the workload; override")
                                     || status.phase().equals("FailingOver"));
             assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo(primary);
+        }
+    }
+
+    @Test
+    void aHangingAdmissionDelaysMovesButNotThePrimary() throws Exception {
+        var verdict = new CompletableFuture<Optional<String>>();
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            federation.admitOverridesWith((_, _, _) -> verdict.join());
+            federation.startLeader(2);
+
+            federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+            awaitSnapshots(federation, 3);
+            assertThat(federation.operation("move").reason()).isEqualTo("Seeding");
+
+            federation.isolate("fra");
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status -> status.reason().contains("admission is checking the copy for lon"));
+            verdict.complete(Optional.empty());
+            await().until(() -> federation.backup().orElseThrow().primary().value().equals("lon"));
+        } finally {
+            verdict.complete(Optional.empty());
         }
     }
 

@@ -3,6 +3,7 @@ package dev.portolan.replication.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
+import com.google.common.collect.Iterables;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -34,51 +35,57 @@ class CopyDenialCacheTest {
             };
     private final CopyDenialCache cache = new CopyDenialCache(running::add, ticker, Duration.ZERO);
 
+    private Supplier<Optional<CopyDenial>> admission = () -> DENIED;
+
     @BeforeEach
     void deny() throws InterruptedException {
-        read(false, () -> DENIED);
+        assertThat(readAfter(0, false)).isEqualTo(new CopyCheck(Optional.empty(), true));
         running.remove().run();
+        assertThat(readAfter(0, false)).isEqualTo(new CopyCheck(DENIED, false));
     }
 
     @Test
     void aRecentCheckIsRepeatedOnlyBeforeAMove() throws InterruptedException {
-        assertThat(read(false, Optional::empty)).isEqualTo(DENIED);
-        assertThat(running).isEmpty();
-
-        read(true, Optional::empty);
-        assertThat(running).hasSize(1);
+        assertThat(readAfter(9, false).isRunning()).isFalse();
+        assertThat(readAfter(0, true).isRunning()).isTrue();
     }
 
     @Test
     void theLastResultStandsInForOneHangingCheck() throws InterruptedException {
         for (int i = 0; i < 100; i++) {
-            nowNanos += Duration.ofSeconds(10).toNanos();
-            assertThat(read(i % 2 == 1, Optional::empty)).isEqualTo(DENIED);
-            assertThat(running).hasSize(1);
+            assertThat(readAfter(10, false)).isEqualTo(new CopyCheck(DENIED, true));
         }
 
+        assertThat(running).hasSize(1);
+    }
+
+    @Test
+    void aSlowReaderSeesTheResultOfASlowCheck() throws InterruptedException {
+        admission = Optional::empty;
+        readAfter(10, true);
         running.remove().run();
-        assertThat(read(false, Optional::empty)).isEmpty();
-        assertThat(running).isEmpty();
+
+        assertThat(readAfter(60, true)).isEqualTo(new CopyCheck(Optional.empty(), false));
+        assertThat(readAfter(1, true).isRunning()).isFalse();
     }
 
     @Test
     void aFailedCheckLiftsNoDenial() throws InterruptedException {
-        read(
-                true,
+        admission =
                 () -> {
                     throw new IllegalStateException("the store is unavailable");
-                });
+                };
+        readAfter(10, false);
         running.remove().run();
 
-        assertThat(read(false, Optional::empty)).isEqualTo(DENIED);
+        assertThat(readAfter(0, false)).isEqualTo(new CopyCheck(DENIED, false));
     }
 
-    private Optional<CopyDenial> read(boolean fresh, Supplier<Optional<CopyDenial>> preview)
-            throws InterruptedException {
+    private CopyCheck readAfter(int seconds, boolean fresh) throws InterruptedException {
+        nowNanos += Duration.ofSeconds(seconds).toNanos();
         MemberCluster member = MemberClusterFixture.aCluster("lon").build();
-        return Optional.ofNullable(
-                cache.get(ReplicationTestbed.WORKLOAD, List.of(member), fresh, _ -> preview.get())
-                        .get(member.name()));
+        return Iterables.getOnlyElement(
+                cache.get(ReplicationTestbed.WORKLOAD, List.of(member), fresh, _ -> admission.get())
+                        .values());
     }
 }

@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
  *
  * @param parameters the values, by their names in lower case
  */
-record Challenge(Map<String, String> parameters) {
+record AuthChallenge(Map<String, String> parameters) {
     /** A scheme, or a parameter with a quoted or a plain value. */
     private static final Pattern ITEM =
             Pattern.compile(
                     "(?<name>[^\\s,=]++)(?:\\s*+=\\s*+(?<value>\"(?:[^\"\\\\]|\\\\.)*+\"|[^\\s,]*+))?");
 
     /** Returns the first challenge with a scheme. */
-    static Optional<Challenge> find(HttpHeaders headers, String scheme) {
+    static Optional<AuthChallenge> find(HttpHeaders headers, String scheme) {
         List<MatchResult> items =
                 ITEM.matcher(String.join(",", headers.allValues("WWW-Authenticate")))
                         .results()
@@ -41,7 +41,7 @@ record Challenge(Map<String, String> parameters) {
                                         item -> item.group("name").toLowerCase(Locale.ROOT),
                                         item -> unquote(item.group("value")),
                                         (first, _) -> first));
-        return items.isEmpty() ? Optional.empty() : Optional.of(new Challenge(parameters));
+        return items.isEmpty() ? Optional.empty() : Optional.of(new AuthChallenge(parameters));
     }
 
     /** Returns the URL at which a bearer challenge offers a token to pull from a repository. */
