@@ -87,6 +87,14 @@ class ControlChartIT {
     }
 
     @Test
+    void podsUseTheNamedServiceAccount() {
+        assertThat(
+                        workload(render(ETCD + "serviceAccountName: vault"))
+                                .text("spec", "template", "spec", "serviceAccountName"))
+                .isEqualTo("vault");
+    }
+
+    @Test
     void embeddedPeersAreThePodsOfTheStatefulSet() {
         List<Document> objects = render(EMBEDDED + "clusterDomain: k8s.example");
 

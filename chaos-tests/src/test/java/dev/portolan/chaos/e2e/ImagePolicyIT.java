@@ -121,7 +121,7 @@ class ImagePolicyIT {
         String good = push(cosign + ":good", "1.2.4");
         String bad = push(cosign + ":bad", "1.2.3");
         sign(cosign, "sign", "stranger", good);
-        attest(cosign, good);
+        String cleanReport = attest(cosign, good);
         assertThat(tryImage(good).err()).contains("none of the policy's keys has signed");
         sign(cosign, "sign", "cosign", good);
         assertThat(tryImage(good).success()).isEqualTo(good + "@" + digestOf(good));
@@ -138,10 +138,10 @@ class ImagePolicyIT {
         assertThat(tryImage(bad).err()).contains("none of the policy's keys has signed");
         sign(cosign, "sign", "cosign", bad);
         assertThat(tryImage(bad).err()).contains("has attested a scan");
-        programs.run("cp scan.json earlier.json");
+
         attest(cosign, bad);
         // An earlier, clean report is attached last.
-        sign(cosign, "attest --type vuln --predicate earlier.json", "cosign", bad);
+        sign(cosign, "attest --type vuln --predicate " + cleanReport, "cosign", bad);
         assertThat(tryImage(bad).err())
                 .contains("above MEDIUM: " + TrivyDatabase.ADVISORY + " (HIGH)");
         assertThat(tryImage(bad + "-typo").err()).contains("does not exist");
@@ -223,12 +223,17 @@ class ImagePolicyIT {
         return REGISTRY + "/" + name;
     }
 
-    private void attest(String cosign, String image) {
+    /** Scans an image, attests the report, and returns the name of its file. */
+    private String attest(String cosign, String image) {
+        String report = digestOf(image) + ".json";
         programs.run(
                 "trivy image --skip-db-update --skip-version-check --disable-telemetry --image-src"
-                        + " remote --scanners vuln --format cosign-vuln -o scan.json "
+                        + " remote --scanners vuln --format cosign-vuln -o "
+                        + report
+                        + " "
                         + image);
-        sign(cosign, "attest --type vuln --predicate scan.json", "cosign", image);
+        sign(cosign, "attest --type vuln --predicate " + report, "cosign", image);
+        return report;
     }
 
     private void sign(String cosign, String command, String key, String image) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The signatures and attestations beside one image. Cosign 3 stores Sigstore bundles as referrers,
@@ -86,7 +85,7 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
      * @throws IOException also if too many referrers could hold a newer scan
      */
     Optional<ScanReport> newestScan(TrustedKeys keys) throws IOException, InterruptedException {
-        return Stream.concat(attachedScans(keys).stream(), bundledScans(keys).stream())
+        return withBundledScans(attachedScans(keys), keys).stream()
                 .max(Comparator.comparing(ScanReport::finished));
     }
 
@@ -101,33 +100,37 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
                         .iterator();
         List<ScanReport> scans = new ArrayList<>();
         while (layers.hasNext() && scans.size() < MAX_TAGGED_SCANS) {
-            scanIn(layers.next(), keys).ifPresent(scans::add);
+            JsonNode layer = layers.next();
+            if (!isReplaced(layer, scans.size())) {
+                scanIn(layer, keys).ifPresent(scans::add);
+            }
         }
         return scans;
     }
 
     /**
-     * Returns the scans among the referrers that could be the newest.
+     * Returns the known scans, and those among the referrers that could be the newest.
      *
      * <p>A referrer's time of creation is unsigned, but nobody can change it in the manifest that
      * the signer has pushed. So a referrer from before a known scan holds no newer one.
      */
-    private List<ScanReport> bundledScans(TrustedKeys keys)
+    private List<ScanReport> withBundledScans(List<ScanReport> known, TrustedKeys keys)
             throws IOException, InterruptedException {
         ImageRegistry.Referrers referrers = referrers(SCAN);
-        List<ScanReport> scans = new ArrayList<>();
+        List<ScanReport> scans = new ArrayList<>(known);
         int downloads = 0;
         for (ImageRegistry.Referrer referrer : referrers.oldestFirst().reversed()) {
+            int valid = scans.size() - known.size();
             boolean hasEnough =
                     referrers.isTagged()
-                            ? scans.size() == MAX_TAGGED_SCANS || downloads == MAX_LAYERS
+                            ? valid == MAX_TAGGED_SCANS || downloads == MAX_LAYERS
                             : scans.stream()
                                     .anyMatch(scan -> scan.finishedAfter(referrer.created()));
             if (hasEnough) {
                 break;
             }
             Optional<JsonNode> layer = bundleOf(referrer, SCAN);
-            if (layer.isEmpty()) {
+            if (layer.isEmpty() || (referrers.isTagged() && isReplaced(layer.get(), valid))) {
                 continue;
             }
             if (++downloads > MAX_LAYERS) {
@@ -136,7 +139,7 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
                                 + MAX_LAYERS
                                 + " attestations could be its newest scan, and the policy's keys"
                                 + " have signed "
-                                + scans.size()
+                                + valid
                                 + " of the last "
                                 + MAX_LAYERS
                                 + "; delete those that you do not need");
@@ -144,6 +147,11 @@ record CosignArtifacts(ImageRegistry registry, String repository, String digest,
             scanIn(layer.get(), keys).ifPresent(scans::add);
         }
         return scans;
+    }
+
+    /** Under a tag, a report that is too large to read is replaced by any valid one after it. */
+    private static boolean isReplaced(JsonNode layer, int laterScans) {
+        return laterScans > 0 && layer.path("size").asLong() > ImageRegistry.MAX_BLOB_BYTES;
     }
 
     private Optional<ScanReport> scanIn(JsonNode layer, TrustedKeys keys)

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  */
 final class ImageRegistry {
     private static final int MAX_MANIFEST_BYTES = 4 << 20;
-    private static final int MAX_BLOB_BYTES = 16 << 20;
+    static final int MAX_BLOB_BYTES = 16 << 20;
     private static final int MAX_REFERRERS = 10_000;
     private static final Pattern NEXT_PAGE = Pattern.compile("<[^>?]*(\\?[^>]*)>; *rel=\"?next");
 

@@ -182,6 +182,31 @@ class ImageAdmissionIT {
         assertThat(registry.requests).hasValueLessThan(15);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".att"})
+    void aReportThatIsTooLargeCountsOnlyUntilAnotherFollows(String suffix) throws Exception {
+        requireScan();
+        List<String> scans = List.of(signedScan(1, "LOW"), " ".repeat(17 << 20));
+
+        registry.listUnderTag(digest, suffix, scans);
+        assertThat(admit(image, "")).contains("larger than 16 MiB");
+
+        registry.listUnderTag(digest, suffix, scans.reversed());
+        assertThat(admit(image, "")).isEqualTo(pinned);
+    }
+
+    @Test
+    void theScansOfARetiredKeyDoNotCountOnceANewOneHasSigned() throws Exception {
+        requireScan();
+        for (int i = 0; i < 17; i++) {
+            registry.attach(digest, "{}", "2026-01-01T00:00:00Z");
+        }
+        assertThat(admit(image, "")).contains("the policy's keys have signed 0 of the last 16");
+
+        registry.listUnderTag(digest, ".att", List.of(signedScan(1, "LOW")));
+        assertThat(admit(image, "")).isEqualTo(pinned);
+    }
+
     @Test
     void aScanFromTheFutureApprovesNothing() throws Exception {
         requireScan();

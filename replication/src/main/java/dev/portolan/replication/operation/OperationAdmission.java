@@ -32,7 +32,10 @@ final class OperationAdmission {
         }
     }
 
-    /** Returns the operation's first status: Running, or Failed with the reason. */
+    /**
+     * Returns the operation's first status: Running, Failed with the reason, or Pending while the
+     * target's copies are being checked.
+     */
     RecoveryOperation.Status admit(
             RecoveryContext context, RecoveryOperation.Spec spec, List<GroupDecision> decisions) {
         ApplicationView view = context.view();
@@ -50,6 +53,10 @@ final class OperationAdmission {
         if (target.isEmpty()) {
             String problem = ProtectedApplication.noDefaultTarget(spec.type());
             return new Rejection("NoTarget", problem + "; set spec.target").toStatus(now);
+        }
+        if (view.awaitsCopyCheck(target.get())
+                && (hasReadyPrimary(view) || spec.restore().isPresent())) {
+            return RecoveryOperation.Status.PENDING;
         }
         return checkTarget(context, spec, target.get(), decisions)
                 .map(found -> found.toStatus(now))
@@ -132,14 +139,12 @@ final class OperationAdmission {
         }
         // If the primary is lost, a failover stops nothing, and the pods start as soon as they can.
         return view.reasonNotToRunOn(target)
-                .filter(_ ->
-                        !view.isGrantedTo(target)
-                                && view.application()
-                                        .status()
-                                        .primary()
-                                        .filter(view::isReady)
-                                        .isPresent())
+                .filter(_ -> !view.isGrantedTo(target) && hasReadyPrimary(view))
                 .map(problem -> new Rejection("InvalidTarget", notMoved(problem)));
+    }
+
+    private static boolean hasReadyPrimary(ApplicationView view) {
+        return view.application().status().primary().filter(view::isReady).isPresent();
     }
 
     private static Optional<Rejection> checkReplica(

@@ -83,6 +83,9 @@ public final class OperationDecider {
                                                 + " cancel it",
                                         now))
                         .orElseGet(() -> admission.admit(context, pending.get().spec(), decisions));
+        if (admitted.phase() == RecoveryOperation.Phase.Pending) {
+            return updates;
+        }
         if (running.isPresent() && !admitted.hasEnded()) {
             updates.clear();
             updates.add(

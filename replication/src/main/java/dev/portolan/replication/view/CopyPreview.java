@@ -2,6 +2,7 @@ package dev.portolan.replication.view;
 
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
@@ -45,7 +46,7 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
             Optional<Placement> placement,
             MemberCluster member) {
         if (copyOf(workload, placement, member) instanceof OverrideResult.Failed failed
-                && members.get(member.name(), key).isEmpty()) {
+                && !hasCopy(member, key)) {
             return Optional.of(new CopyDenial(failed.message(), true));
         }
         return placement.flatMap(placed ->
@@ -64,12 +65,23 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
         Overrides rules = overridesOf(template, Optional.of(placement), Overrides::forDependency);
         if (admitted(template, rules, member) instanceof OverrideResult.Failed failed
                 && !hasOtherRules(key, template, placement)
-                && members.get(member.name(), key).isEmpty()) {
+                && !hasCopy(member, key)) {
             return Optional.of(
                     new CopyDenial(
                             template.kind() + " " + key.name() + ": " + failed.message(), false));
         }
         return Optional.empty();
+    }
+
+    /**
+     * A member that does not respond counts as having none, so that its silence lifts no denial.
+     */
+    private boolean hasCopy(MemberCluster member, ResourceKey key) {
+        try {
+            return members.get(member.name(), key).isPresent();
+        } catch (MemberException e) {
+            return false;
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.SnapshotHooks;
 import dev.portolan.replication.agent.VolumeAgent;
@@ -174,7 +175,8 @@ class MemberRolesIT {
 
             federation.request("move", "'type': 'Relocate', 'target': 'lon'");
             awaitSnapshots(federation, 3);
-            assertThat(federation.operation("move").reason()).isEqualTo("Seeding");
+            assertThat(federation.operation("move").phase())
+                    .isEqualTo(RecoveryOperation.Phase.Pending);
 
             federation.isolate("fra");
             TestbedProbes.awaitStatus(

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests RecoveryOperations and the reported loss with real agents, directories and sockets. */
 @Timeout(90)
@@ -128,6 +129,23 @@ class RecoveryOperationIT {
                             fra.epochs().contains(new Epoch(2))
                                     && federation.status().recovery().isEmpty());
             assertThat(federation.status().lastRecovery()).isEmpty();
+        }
+    }
+
+    @Test
+    void aHandOverIsAbandonedIfAdmissionDeniesTheTargetsCopy() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon");
+                var _ = new WriterPod(federation, "fra")) {
+            protect(federation);
+            federation.cutTransfers("fra");
+            federation.request("move", "'type': 'Relocate'");
+            await().atMost(TIMEOUT).until(() -> federation.status().recovery().isPresent());
+
+            federation.admitOverridesWith((_, _, _) -> Optional.of("no labels"));
+            federation.startLeader(2);
+
+            assertThat(awaitEnd(federation, "move").message())
+                    .contains("fra stays primary", "member lon: no labels");
         }
     }
 
