@@ -7,7 +7,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.nimbusds.jose.jwk.JWKSet;
 
-import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.outbound.OutboundHttp;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.resource.Document;

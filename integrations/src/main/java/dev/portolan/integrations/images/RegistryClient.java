@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
-import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.outbound.OutboundHttp;
 import dev.portolan.model.object.Base64Text;
 
 import java.io.IOException;

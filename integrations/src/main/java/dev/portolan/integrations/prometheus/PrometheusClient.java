@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Doubles;
 
-import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.outbound.OutboundHttp;
 import dev.portolan.model.cluster.SecretReference;
 import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.object.Base64Text;

@@ -1,6 +1,6 @@
 package dev.portolan.integrations.vault;
 
-import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.outbound.OutboundHttp;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.model.cluster.ExternalSecretSource;
 import dev.portolan.model.control.KeyWrapper;

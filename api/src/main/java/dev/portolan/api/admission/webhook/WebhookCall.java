@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.admission.match.MatchedRequest;
-import dev.portolan.api.protocol.OutboundHttp;
+import dev.portolan.api.outbound.OutboundHttp;
 import dev.portolan.api.protocol.ResponseJson;
 
 import java.net.http.HttpResponse;

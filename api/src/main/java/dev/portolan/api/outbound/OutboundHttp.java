@@ -1,4 +1,4 @@
-package dev.portolan.api.protocol;
+package dev.portolan.api.outbound;
 
 import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
