@@ -21,7 +21,6 @@ public interface EpochStore {
      * {@code expected}.
      *
      * @param floor the snapshot generation from which the new primary starts
-     * @param reason the cause of the change, for status, events and logs
      * @throws dev.portolan.model.resource.StoreException if the store is unavailable or the outcome
      *     is unknown
      */
@@ -30,7 +29,7 @@ public interface EpochStore {
             Epoch expected,
             ClusterName primary,
             Generation floor,
-            String reason,
+            GrantCause cause,
             Term term);
 
     /**
@@ -39,8 +38,11 @@ public interface EpochStore {
      * @param floor the snapshot generation from which the primary starts
      */
     record Grant(
-            GroupName group, Epoch epoch, ClusterName primary, Generation floor, String reason) {
-        private static final String RESTORED_PREFIX = "restore: ";
+            GroupName group, Epoch epoch, ClusterName primary, Generation floor, GrantCause cause) {
+        /** Returns the cause as a message. */
+        public String reason() {
+            return cause.describe(primary, floor);
+        }
 
         /**
          * Returns the grant marked as restored from a backup. Members may then know of later epochs
@@ -49,15 +51,12 @@ public interface EpochStore {
         public Grant restored() {
             return isRestored()
                     ? this
-                    : new Grant(group, epoch, primary, floor, RESTORED_PREFIX + reason);
+                    : new Grant(group, epoch, primary, floor, new GrantCause.FromBackup(cause));
         }
 
-        /**
-         * Returns true if the grant comes from a backup. The mark is stored in the reason, so that
-         * it survives a change of leader.
-         */
+        /** Returns true if the grant comes from a backup, or catches up after one. */
         public boolean isRestored() {
-            return reason.startsWith(RESTORED_PREFIX);
+            return cause instanceof GrantCause.FromBackup || cause instanceof GrantCause.Resync;
         }
 
         /**
@@ -65,7 +64,7 @@ public interface EpochStore {
          * primary, and keeps the epoch increasing if the group is ever protected again.
          */
         public boolean isReleased() {
-            return restored().reason().startsWith(RESTORED_PREFIX + "release: ");
+            return cause.original() instanceof GrantCause.Release;
         }
     }
 

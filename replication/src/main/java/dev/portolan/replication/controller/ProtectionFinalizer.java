@@ -17,13 +17,13 @@ import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.lifecycle.ReleaseCheck;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.view.ApplicationViewReader;
-import dev.portolan.replication.view.GrantCause;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,14 +197,14 @@ final class ProtectionFinalizer {
     }
 
     private boolean releaseGrant(Grant grant, String cause, Term term) {
-        String reason = GrantCause.RELEASE.formatReason(cause);
+
         return ports.epochs()
                         .raise(
                                 grant.group(),
                                 grant.epoch(),
                                 grant.primary(),
                                 Generation.NONE,
-                                reason,
+                                new GrantCause.Release(cause),
                                 term)
                 instanceof EpochStore.Raised;
     }

@@ -80,7 +80,7 @@ final class ReplicationEffectRunner {
                         raise.expected(),
                         raise.primary(),
                         raise.floor(),
-                        raise.reason(),
+                        raise.cause(),
                         term)) {
             case EpochStore.Raised(EpochStore.Grant grant) -> {
                 LOG.info(

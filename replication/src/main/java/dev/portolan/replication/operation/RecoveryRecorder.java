@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -19,8 +20,6 @@ import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.recovery.RequestedMove;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,13 +146,13 @@ public final class RecoveryRecorder {
             RecoveryContext context,
             Optional<Recovery> recovery,
             ReplicationEffect.RaiseEpoch raise) {
-        GrantCause cause = GrantCause.fromReason(raise.reason());
-        if (cause == GrantCause.FAILBACK || cause == GrantCause.RELOCATE) {
+        GrantCause cause = raise.cause();
+        if (cause instanceof GrantCause.PlannedMove) {
             return recovery.or(() -> startPlannedMove(context))
                     .map(move ->
                             move.granted(raise.primary(), raise.expected().next(), raise.floor()));
         }
-        Optional<RestorePoint> point = RollbackGrant.pointOf(raise.reason());
+        Optional<RestorePoint> point = raise.cause().restorePoint();
         if (point.isPresent()) {
             return recovery.or(() -> Optional.of(RestoreRecord.started(raise.primary(), context)))
                     .map(move ->
@@ -163,7 +162,9 @@ public final class RecoveryRecorder {
                                             point.get().generation())
                                     .rolledBack(point.get().time()));
         }
-        return cause == GrantCause.FAILOVER ? withFailover(context, recovery, raise) : recovery;
+        return cause instanceof GrantCause.Failover
+                ? withFailover(context, recovery, raise)
+                : recovery;
     }
 
     private static Optional<Recovery> withFailover(

@@ -9,7 +9,6 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -45,7 +44,7 @@ final class RestoreRecord {
         return record.type() == RecoveryOperation.Type.Restore
                 && GroupDecision.grants(decisions)
                         .filter(grant -> grant.epoch().equals(record.epoch()))
-                        .flatMap(grant -> RollbackGrant.pointOf(grant.reason()).stream())
+                        .flatMap(grant -> grant.cause().restorePoint().stream())
                         .anyMatch(point -> point.generation().equals(record.generation()));
     }
 
@@ -56,7 +55,7 @@ final class RestoreRecord {
     static Optional<Recovery> completed(
             Recovery record, List<GroupDecision> decisions, Instant now) {
         return GroupDecision.grants(decisions)
-                .filter(grant -> RollbackGrant.pointOf(grant.reason()).isPresent())
+                .filter(grant -> grant.cause().restorePoint().isPresent())
                 // A group that was not rolled back now may still have the grant of an earlier
                 // Restore.
                 .filter(grant -> record.lostAfter().filter(point(grant).time()::isBefore).isEmpty())
@@ -91,7 +90,8 @@ final class RestoreRecord {
     static Recovery interrupted(
             ApplicationView view, Recovery record, Grant grant, Epoch replicaEpoch) {
         Optional<RestorePoint> unreported =
-                RollbackGrant.pointOf(grant.reason())
+                grant.cause()
+                        .restorePoint()
                         .filter(_ ->
                                 view.application().status().epoch().compareTo(grant.epoch()) < 0);
         if (view.groups().size() > 1
@@ -111,6 +111,6 @@ final class RestoreRecord {
     }
 
     private static RestorePoint point(Grant grant) {
-        return RollbackGrant.pointOf(grant.reason()).orElseThrow();
+        return grant.cause().restorePoint().orElseThrow();
     }
 }

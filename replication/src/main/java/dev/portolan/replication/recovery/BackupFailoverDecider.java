@@ -4,15 +4,15 @@ import com.google.common.collect.Comparators;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.Optional;
 
 /**
  * Decides a failover to a backup, for which no member needs a copy. The new primary gets a {@link
- * RollbackGrant}, and downloads the backup once the old one is fenced. Pure.
+ * GrantCause.Restore} grant, and downloads the backup once the old one is fenced. Pure.
  */
 final class BackupFailoverDecider {
     private BackupFailoverDecider() {}
@@ -27,7 +27,7 @@ final class BackupFailoverDecider {
                 .map(point ->
                         state.stopIfUnfenceable()
                                 .orElseGet(() -> {
-                                    String reason = RollbackGrant.reason(point);
+
                                     // The numbers go on after all that the members and the bucket
                                     // know.
                                     Generation floor =
@@ -36,9 +36,9 @@ final class BackupFailoverDecider {
                                     return state.raiseEpoch(
                                             point.source().orElseThrow().member(),
                                             floor,
-                                            reason,
-                                            ProtectionPhase.Restoring,
-                                            RecordEvent.warning("FailoverStarted", reason));
+                                            new GrantCause.Restore(point),
+                                            reason ->
+                                                    RecordEvent.warning("FailoverStarted", reason));
                                 }));
     }
 

@@ -4,11 +4,11 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Spec;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
-import dev.portolan.replication.view.GrantCause;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -103,14 +103,13 @@ final class EpochResync {
      */
     private static GroupDecision raiseEpochTo(
             GroupState state, Epoch targetEpoch, ClusterName primary, Generation floor) {
-        String reason =
-                GrantCause.RESTORE.formatReason(
-                        "the members report " + primary + " as primary in epoch " + targetEpoch);
+        var cause = new GrantCause.Resync(targetEpoch);
+        String reason = cause.describe(primary, floor);
         Grant grant = state.grant();
         List<ReplicationEffect> effects = new ArrayList<>();
         for (Epoch epoch = grant.epoch(); epoch.compareTo(targetEpoch) < 0; epoch = epoch.next()) {
             effects.add(
-                    new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, reason));
+                    new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, cause));
         }
         effects.add(RecordEvent.normal("WriterFoundAgain", reason));
         return state.unfenced(state.transitionPhase(), reason).prependEffects(effects);

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RestorePoint;
@@ -11,7 +12,6 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -114,8 +114,8 @@ final class FailoverDecider {
         VolumeGroupStatus copy = state.group().statusOn(member).orElseThrow();
         Optional<RestorePoint> earlier = RollbackDecider.pointBeforeRestore(state, member);
         Generation floor = earlier.map(RestorePoint::generation).orElse(copy.generation());
-        String reason =
-                GrantCause.FAILOVER.formatReason(
+        var failover =
+                new GrantCause.Failover(
                         cause
                                 + "; "
                                 + member
@@ -131,11 +131,7 @@ final class FailoverDecider {
                                                                 time, state.grant().primary()))
                                         .orElse(""));
         return state.raiseEpoch(
-                member,
-                floor,
-                reason,
-                ProtectionPhase.FailingOver,
-                RecordEvent.warning("FailoverStarted", reason));
+                member, floor, failover, reason -> RecordEvent.warning("FailoverStarted", reason));
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
@@ -13,8 +14,6 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -55,8 +54,7 @@ public final class FallbackDecider {
 
     private static Optional<String> damage(Grant grant, VolumeGroupStatus primary) {
         Epoch writer = primary.host().writer();
-        Optional<Generation> rollback =
-                RollbackGrant.pointOf(grant.reason()).map(RestorePoint::generation);
+        Optional<Generation> rollback = grant.cause().restorePoint().map(RestorePoint::generation);
         boolean isMissing =
                 rollback.isPresent()
                         ? !primary.retained().holds(rollback.get())
@@ -103,7 +101,7 @@ public final class FallbackDecider {
         }
         String choice = member + " resumes from generation " + copy.generation();
         boolean isFinalSnapshot =
-                GrantCause.fromReason(grant.reason()) != GrantCause.FAILOVER
+                !(grant.cause().original() instanceof GrantCause.Failover)
                         && copy.stepDown()
                                 .filter(stepDown ->
                                         stepDown.generation().equals(copy.generation())
@@ -114,8 +112,7 @@ public final class FallbackDecider {
                     state,
                     member,
                     copy,
-                    GrantCause.RETURN.formatReason(damage + "; " + choice + ", its final snapshot"),
-                    ProtectionPhase.FailingBack);
+                    new GrantCause.Return(damage + "; " + choice + ", its final snapshot"));
         }
         Optional<ClusterName> source = readySourceOfPlannedMove(state);
         if (source.isPresent()) {
@@ -138,26 +135,25 @@ public final class FallbackDecider {
                 state,
                 member,
                 copy,
-                GrantCause.FAILOVER.formatReason(
+                new GrantCause.Failover(
                         damage
                                 + "; "
                                 + choice
                                 + "; writes acknowledged after "
                                 + copy.cutTime().orElseThrow()
-                                + " are lost"),
-                ProtectionPhase.FailingOver);
+                                + " are lost"));
     }
 
     /**
      * Returns the member that a planned move has left. An older generation would lose its writes.
      */
     private static Optional<ClusterName> readySourceOfPlannedMove(GroupState state) {
-        GrantCause cause = GrantCause.fromReason(state.grant().reason());
+        GrantCause cause = state.grant().cause();
         return state.context()
                 .application()
                 .status()
                 .recovery()
-                .filter(_ -> cause == GrantCause.RELOCATE || cause == GrantCause.FAILBACK)
+                .filter(_ -> cause instanceof GrantCause.PlannedMove)
                 .map(Recovery::from)
                 .filter(state.view()::isReady);
     }
@@ -214,17 +210,12 @@ public final class FallbackDecider {
     }
 
     private static GroupDecision regrant(
-            GroupState state,
-            ClusterName member,
-            VolumeGroupStatus copy,
-            String reason,
-            ProtectionPhase phase) {
+            GroupState state, ClusterName member, VolumeGroupStatus copy, GrantCause cause) {
         return state.raiseEpoch(
                 member,
                 copy.generation(),
-                reason,
-                phase,
-                RecordEvent.warning("GenerationDamaged", reason));
+                cause,
+                reason -> RecordEvent.warning("GenerationDamaged", reason));
     }
 
     private static GroupDecision waiting(GroupState state, String reason) {

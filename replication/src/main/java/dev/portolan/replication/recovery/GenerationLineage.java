@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.VolumeGroupStatus;
 
 /**
@@ -30,7 +31,7 @@ public final class GenerationLineage {
             return true;
         }
         return (epoch.next().equals(grant.epoch())
-                        || (MoveReversal.isReturn(grant)
+                        || (grant.cause().original() instanceof GrantCause.Reversal
                                 && epoch.next().next().equals(grant.epoch())))
                 && generation.compareTo(grant.floor()) <= 0;
     }

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -11,7 +12,6 @@ import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -137,12 +138,21 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
      * cause.
      */
     ProtectionPhase transitionPhase() {
-        return switch (GrantCause.fromReason(grant.reason())) {
-            case FIRST, RESTORE, RELEASE -> ProtectionPhase.Protecting;
-            case ROLLBACK -> ProtectionPhase.Restoring;
-            case FAILOVER -> ProtectionPhase.FailingOver;
-            case RELOCATE -> ProtectionPhase.Relocating;
-            case FAILBACK, RETURN -> ProtectionPhase.FailingBack;
+        return phaseOf(grant.cause());
+    }
+
+    private static ProtectionPhase phaseOf(GrantCause cause) {
+        return switch (cause) {
+            case GrantCause.First _,
+                    GrantCause.FromBackup _,
+                    GrantCause.Resync _,
+                    GrantCause.Release _ ->
+                    ProtectionPhase.Protecting;
+            case GrantCause.Restore _ -> ProtectionPhase.Restoring;
+            case GrantCause.Failover _ -> ProtectionPhase.FailingOver;
+            case GrantCause.Relocate _ -> ProtectionPhase.Relocating;
+            case GrantCause.Failback _, GrantCause.Return _, GrantCause.Reversal _ ->
+                    ProtectionPhase.FailingBack;
         };
     }
 
@@ -166,18 +176,20 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     /**
      * Returns a decision that grants the next epoch to {@code primary}, which may be the current
      * primary.
+     *
+     * @param event makes the event from the description of the grant
      */
     GroupDecision raiseEpoch(
             ClusterName primary,
             Generation floor,
-            String reason,
-            ProtectionPhase phase,
-            RecordEvent event) {
-        return unfenced(phase, reason)
+            GrantCause cause,
+            Function<String, RecordEvent> event) {
+        String reason = cause.describe(primary, floor);
+        return unfenced(phaseOf(cause), reason)
                 .prependEffects(
                         new ReplicationEffect.RaiseEpoch(
-                                group.name(), grant.epoch(), primary, floor, reason),
-                        event);
+                                group.name(), grant.epoch(), primary, floor, cause),
+                        event.apply(reason));
     }
 
     private GroupDecision decision(

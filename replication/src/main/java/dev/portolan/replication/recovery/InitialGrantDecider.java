@@ -6,12 +6,12 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
 
 import java.util.List;
 import java.util.Map;
@@ -92,15 +92,15 @@ final class InitialGrantDecider {
     }
 
     private static GroupDecision grant(GroupView group, ClusterName primary, WaitTimers timers) {
-        String reason = GrantCause.FIRST.formatReason(primary + ", where the workload was placed");
-        return waiting(timers, reason)
+        var cause = new GrantCause.First();
+        return waiting(timers, cause.describe(primary, Generation.NONE))
                 .prependEffects(
                         new ReplicationEffect.RaiseEpoch(
                                 group.name(),
                                 group.released().map(Grant::epoch).orElse(Epoch.NONE),
                                 primary,
                                 Generation.NONE,
-                                reason),
+                                cause),
                         RecordEvent.normal(
                                 "PrimaryChosen",
                                 "the primary of group " + group.name().group() + " is " + primary));

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.LeaseTerms.EnforcedRpo;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -12,7 +13,6 @@ import dev.portolan.model.volume.VolumeGroup.Target;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease.Entry;
 import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.view.GrantCause;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ final class LeaseTermsPlanner {
         boolean awaitsFirstCopy =
                 previous.isEmpty()
                         && current.isEmpty()
-                        && GrantCause.fromReason(state.grant().reason()) == GrantCause.FIRST;
+                        && state.grant().cause() instanceof GrantCause.First;
         return Optional.of(
                         new EnforcedRpo(
                                 policy.rpoDuration().toSeconds(),
@@ -174,7 +174,7 @@ final class LeaseTermsPlanner {
         Grant grant = state.grant();
         Map<ClusterName, VolumeGroup> volumeGroups = state.group().volumeGroups();
         // Objects of earlier epochs are left over from a deleted application of the same name.
-        if (GrantCause.fromReason(grant.reason()) == GrantCause.FIRST
+        if (grant.cause() instanceof GrantCause.First
                 && volumeGroups.values().stream()
                         .allMatch(volumeGroup ->
                                 volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0)) {

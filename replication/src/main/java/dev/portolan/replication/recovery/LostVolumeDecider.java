@@ -1,12 +1,12 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +31,12 @@ final class LostVolumeDecider {
             return state.raiseEpoch(
                     grant.primary(),
                     point.generation(),
-                    RollbackGrant.reason(point),
-                    ProtectionPhase.Restoring,
-                    RecordEvent.warning(
-                            "VolumeRestored",
-                            "%s; restoring generation %s of %s into it"
-                                    .formatted(problem, point.generation(), point.time())));
+                    new GrantCause.Restore(point),
+                    _ ->
+                            RecordEvent.warning(
+                                    "VolumeRestored",
+                                    "%s; restoring generation %s of %s into it"
+                                            .formatted(problem, point.generation(), point.time())));
         }
         GroupName group = grant.group();
         String application = group.application() + " -n " + group.namespace();

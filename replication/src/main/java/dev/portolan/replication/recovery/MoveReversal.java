@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
@@ -11,7 +12,6 @@ import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.GrantCause;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +30,6 @@ public final class MoveReversal {
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     private static final String UNCONFIRMED = "the target's volume agent did not confirm its epoch";
-
-    private static final String RETURN_PREFIX = GrantCause.RETURN.formatReason("the move to ");
 
     private MoveReversal() {}
 
@@ -95,8 +93,7 @@ public final class MoveReversal {
     /** Grants the next epoch to a move's source, if the Lease already names both. */
     static Optional<GroupDecision> completeWithdrawal(GroupState state) {
         Grant grant = state.grant();
-        String reason =
-                reasonPrefix(grant.primary()) + ", because " + UNCONFIRMED + "; nothing is lost";
+        var cause = new GrantCause.Reversal(grant.primary(), Optional.of(UNCONFIRMED));
         return state.group()
                 .lease()
                 .map(ApplicationView.ObservedLease::lease)
@@ -105,14 +102,12 @@ public final class MoveReversal {
                         state.raiseEpoch(
                                 lease.holder(),
                                 grant.floor(),
-                                reason,
-                                ProtectionPhase.FailingBack,
-                                RecordEvent.warning("MoveReversed", reason)));
+                                cause,
+                                reason -> RecordEvent.warning("MoveReversed", reason)));
     }
 
     private static boolean isGrantOfMove(Grant grant) {
-        GrantCause cause = GrantCause.fromReason(grant.reason());
-        return cause == GrantCause.RELOCATE || cause == GrantCause.FAILBACK;
+        return grant.cause() instanceof GrantCause.PlannedMove;
     }
 
     /**
@@ -206,31 +201,13 @@ public final class MoveReversal {
 
     private static boolean hasTurnedBack(GroupView group, Grant grant, ClusterName target) {
         if (!grant.primary().equals(target)) {
-            return grant.reason().startsWith(reasonPrefix(target));
+            return grant.cause() instanceof GrantCause.Reversal reversal
+                    && reversal.target().equals(target);
         }
         return group.volumeGroupOn(target)
                 .filter(found -> found.spec().epoch().equals(grant.epoch()))
                 .filter(found -> found.spec().role() == VolumeGroup.Role.Secondary)
                 .isPresent();
-    }
-
-    /** Returns the reason of the grant that ends the way back. */
-    static String reason(GroupState state) {
-        return reasonPrefix(state.grant().primary())
-                + cause(state.view()).map(cause -> ", because " + cause).orElse("")
-                + "; nothing is lost";
-    }
-
-    /**
-     * Returns true for the grant that ends a way back. No write of the two epochs before it was
-     * lost.
-     */
-    static boolean isReturn(Grant grant) {
-        return grant.reason().startsWith(RETURN_PREFIX);
-    }
-
-    private static String reasonPrefix(ClusterName target) {
-        return RETURN_PREFIX + target + " was reversed";
     }
 
     private static boolean hasWritten(GroupView group) {

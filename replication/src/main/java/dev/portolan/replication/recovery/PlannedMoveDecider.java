@@ -3,11 +3,11 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.view.GrantCause;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -205,32 +205,23 @@ final class PlannedMoveDecider {
     private static Optional<GroupDecision> tryComplete(
             GroupState state, RequestedMove move, boolean reversed) {
         ClusterName target = move.target();
+        ClusterName source = state.grant().primary();
         GrantCause cause =
-                move.type() == RecoveryOperation.Type.Relocate
-                        ? GrantCause.RELOCATE
-                        : GrantCause.FAILBACK;
+                reversed
+                        ? new GrantCause.Reversal(source, MoveReversal.cause(state.view()))
+                        : move.type() == RecoveryOperation.Type.Relocate
+                                ? new GrantCause.Relocate(source)
+                                : new GrantCause.Failback(source);
         return state.finalGeneration()
                 .filter(_ ->
                         groupsToMove(state, move)
                                 .allMatch(group -> holdsFinalGeneration(group, target)))
-                .map(finalGeneration -> {
-                    String reason =
-                            reversed
-                                    ? MoveReversal.reason(state)
-                                    : cause.formatReason(
-                                            target
-                                                    + " resumes from generation "
-                                                    + finalGeneration
-                                                    + ", the final snapshot of "
-                                                    + state.grant().primary()
-                                                    + "; nothing is lost");
-                    return state.raiseEpoch(
-                            target,
-                            finalGeneration,
-                            reason,
-                            phaseOf(move),
-                            RecordEvent.normal(move.type() + "Committed", reason));
-                });
+                .map(finalGeneration ->
+                        state.raiseEpoch(
+                                target,
+                                finalGeneration,
+                                cause,
+                                reason -> RecordEvent.normal(move.type() + "Committed", reason)));
     }
 
     static boolean holdsFinalGeneration(GroupState state, ClusterName target) {
@@ -247,14 +238,12 @@ final class PlannedMoveDecider {
     static GroupDecision abort(GroupState state, String detail) {
         Grant grant = state.grant();
 
-        String reason =
-                GrantCause.RETURN.formatReason(
-                        grant.primary() + " stays primary in a new epoch: " + detail);
+        var cause =
+                new GrantCause.Return(grant.primary() + " stays primary in a new epoch: " + detail);
         return state.raiseEpoch(
                 grant.primary(),
                 state.newestGeneration(),
-                reason,
-                ProtectionPhase.FailingBack,
-                RecordEvent.warning("MoveAbandoned", reason));
+                cause,
+                reason -> RecordEvent.warning("MoveAbandoned", reason));
     }
 }

@@ -6,6 +6,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
@@ -27,7 +28,11 @@ public sealed interface ReplicationEffect {
      * @param floor the snapshot from which the primary starts
      */
     record RaiseEpoch(
-            GroupName group, Epoch expected, ClusterName primary, Generation floor, String reason)
+            GroupName group,
+            Epoch expected,
+            ClusterName primary,
+            Generation floor,
+            GrantCause cause)
             implements ReplicationEffect {}
 
     /**

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
@@ -14,7 +15,6 @@ import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Decides the steps of a Restore, which is a planned move of the primary to itself. The primary
  * verifies the chosen generations, stops the application, and takes a final snapshot. It then gets
- * a {@link RollbackGrant}. Pure.
+ * a {@link GrantCause.Restore} grant. Pure.
  */
 public final class RollbackDecider {
     /** The time after the request to stop for which a replica may delay the rollback. */
@@ -47,7 +47,7 @@ public final class RollbackDecider {
 
     private static boolean belongsTo(RecoveryOperation.Status restore, Grant grant) {
         Epoch start = restore.startEpochs().get(grant.group().group());
-        boolean isRollback = RollbackGrant.pointOf(grant.reason()).isPresent();
+        boolean isRollback = grant.cause().restorePoint().isPresent();
         return start != null
                 && (grant.epoch().equals(start)
                         || (isRollback && grant.epoch().equals(start.next())));
@@ -77,7 +77,7 @@ public final class RollbackDecider {
     static Optional<Rollback> specFor(
             ApplicationView view, GroupView group, Grant grant, ClusterName member) {
         VolumeGroupStatus status = group.statusOn(member).orElse(VolumeGroupStatus.EMPTY);
-        Optional<RestorePoint> granted = RollbackGrant.pointOf(grant.reason());
+        Optional<RestorePoint> granted = grant.cause().restorePoint();
         if (!member.equals(grant.primary())) {
             var source = Optional.of(new RestorePoint.Source(member, group.name().toString(), ""));
             Optional<Generation> wanted =
@@ -154,17 +154,13 @@ public final class RollbackDecider {
                         || waited.compareTo(REPLICA_TIMEOUT) >= 0
                         || pendingGroups(state)
                                 .allMatch(RollbackDecider::hasSentFinalGeneration))) {
-            String reason =
-                    stopTime(state.view())
-                            .map(time -> RollbackGrant.reason(point.get(), time))
-                            .orElseGet(() -> RollbackGrant.reason(point.get()));
+
             return Optional.of(
                     state.raiseEpoch(
                             state.grant().primary(),
                             lastGeneration(state).orElseThrow(),
-                            reason,
-                            ProtectionPhase.Restoring,
-                            RecordEvent.warning("RestoreCommitted", reason)));
+                            new GrantCause.Restore(point.get(), stopTime(state.view())),
+                            reason -> RecordEvent.warning("RestoreCommitted", reason)));
         }
         if (overdue) {
             return Optional.of(
@@ -200,9 +196,15 @@ public final class RollbackDecider {
                                         pendingPoint(view, grant).isPresent()
                                                 ? group.primaryStatus()
                                                         .flatMap(VolumeGroupStatus::cutTime)
-                                                : RollbackGrant.stopTimeOf(grant.reason()))
+                                                : stopTimeOf(grant))
                                 .stream())
                 .max(Comparator.naturalOrder());
+    }
+
+    private static Optional<Instant> stopTimeOf(Grant grant) {
+        return grant.cause().original() instanceof GrantCause.Restore restore
+                ? restore.stopTime()
+                : Optional.empty();
     }
 
     /**
@@ -210,7 +212,7 @@ public final class RollbackDecider {
      * restored content of at least one.
      */
     private static boolean isIncompleteOn(ApplicationView view, Grant grant, ClusterName replica) {
-        return RollbackGrant.stopTimeOf(grant.reason())
+        return stopTimeOf(grant)
                 .filter(stopped ->
                         view.groups().stream()
                                 .flatMap(group -> group.statusOn(replica).stream())

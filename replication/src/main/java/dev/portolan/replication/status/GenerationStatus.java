@@ -8,7 +8,6 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.FallbackDecider;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.view.RollbackGrant;
 
 import java.util.Comparator;
 import java.util.List;
@@ -92,7 +91,7 @@ final class GenerationStatus {
         String cause =
                 view.grant()
                         .filter(grant -> point.generation().compareTo(grant.floor()) <= 0)
-                        .flatMap(grant -> RollbackGrant.pointOf(grant.reason()))
+                        .flatMap(grant -> grant.cause().restorePoint())
                         .map(restored -> "was restored to " + restored.time() + ", and ")
                         .orElse("");
         return "group %s %shas lost more than half of its data since generation %s, which is kept for the policy's retention.gracePeriod; if that was a mistake, run: portolan dr restore %s -n %s --as-of %s"

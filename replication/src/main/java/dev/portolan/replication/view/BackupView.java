@@ -101,7 +101,7 @@ public record BackupView(
         // A granted restore outlives its operation.
         for (ApplicationView.GroupView group : groups) {
             group.grant()
-                    .flatMap(grant -> RollbackGrant.pointOf(grant.reason()))
+                    .flatMap(grant -> grant.cause().restorePoint())
                     .flatMap(RestorePoint::source)
                     .filter(RestorePoint.Source::isBackup)
                     .ifPresent(source -> names.add(source.location()));

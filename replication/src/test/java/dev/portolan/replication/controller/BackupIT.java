@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BucketAccess;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.S3Bucket;
@@ -17,7 +18,6 @@ import dev.portolan.replication.fake.BreakingProxy;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.fake.SeaweedFs;
 import dev.portolan.replication.generation.DurableFileOps;
-import dev.portolan.replication.view.RollbackGrant;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -136,7 +136,11 @@ class BackupIT {
                                 .orElseThrow()
                                 .message())
                 .contains("was restored to " + point.time());
-        assertThat(RollbackGrant.reason(point)).contains("from a bucket via fra");
+        assertThat(
+                        new GrantCause.Restore(point)
+                                .describe(
+                                        point.source().orElseThrow().member(), point.generation()))
+                .contains("from a bucket via fra");
     }
 
     @Test

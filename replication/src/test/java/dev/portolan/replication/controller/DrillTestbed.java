@@ -24,6 +24,7 @@ import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -130,7 +131,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                                 expected,
                                 primary,
                                 Generation.NONE,
-                                "test",
+                                new GrantCause.First(),
                                 TERM))
                 .isInstanceOf(EpochStore.Raised.class);
     }

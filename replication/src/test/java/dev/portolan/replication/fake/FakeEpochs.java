@@ -5,6 +5,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import java.util.HashMap;
@@ -37,7 +38,7 @@ public final class FakeEpochs implements EpochStore {
             Epoch expected,
             ClusterName primary,
             Generation floor,
-            String reason,
+            GrantCause cause,
             Term term) {
         Optional<Grant> currentGrant = current(group);
         if (term.compareTo(highestTerm) < 0) {
@@ -47,7 +48,7 @@ public final class FakeEpochs implements EpochStore {
             return new Refused(currentGrant, "not at epoch " + expected);
         }
         highestTerm = term;
-        Grant grant = new Grant(group, expected.next(), primary, floor, reason);
+        Grant grant = new Grant(group, expected.next(), primary, floor, cause);
         grants.put(group, grant);
         return new Raised(grant);
     }

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
@@ -54,7 +55,8 @@ class FailoverFencingTest {
     private ReplicationReconciler.State state = ReplicationReconciler.State.INITIAL;
     private ProtectedApplication.Status status =
             ProtectedApplication.Status.EMPTY.withPrimary(Optional.of(A)).withEpoch(FIRST);
-    private Grant grant = new Grant(FencingFixture.GROUP, FIRST, A, Generation.NONE, "first: a");
+    private Grant grant =
+            new Grant(FencingFixture.GROUP, FIRST, A, Generation.NONE, new GrantCause.First());
     private VolumeLease lease = lease(true, B);
     private VolumeGroup.Spec specOfB =
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
@@ -171,7 +173,13 @@ class FailoverFencingTest {
 
     @Test
     void passesOverAReplicaWhoseStatusIsFromAnEarlierEpoch() {
-        grant = new Grant(FencingFixture.GROUP, SECOND, A, new Generation(9), "failover: a");
+        grant =
+                new Grant(
+                        FencingFixture.GROUP,
+                        SECOND,
+                        A,
+                        new Generation(9),
+                        new GrantCause.Failover("a"));
         reconcileAt(0, 1);
         assertThat(grant.primary()).isEqualTo(A);
         statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
@@ -272,7 +280,7 @@ class FailoverFencingTest {
                             raise.expected().next(),
                             raise.primary(),
                             raise.floor(),
-                            raise.reason());
+                            raise.cause());
         } else if (effect instanceof ReplicationEffect.UpdateLease update) {
             lease = update.lease();
         } else if (effect instanceof ReplicationEffect.ApplySpec apply

@@ -4,12 +4,12 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.simulation.VirtualTime;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
-import dev.portolan.replication.view.GrantCause;
 
 import java.util.List;
 import java.util.Optional;
@@ -149,8 +149,7 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
         SimulatedAgent target = members.agent(PREFERRED);
         boolean unconfirmed =
                 control.grant()
-                        .filter(grant ->
-                                GrantCause.fromReason(grant.reason()) == GrantCause.FAILBACK)
+                        .filter(grant -> grant.cause() instanceof GrantCause.Failback)
                         .flatMap(grant ->
                                 target.volumeGroup()
                                         .filter(group ->

@@ -59,7 +59,7 @@ final class SimulatedControlState {
                 raise.expected(),
                 raise.primary(),
                 raise.floor(),
-                raise.reason(),
+                raise.cause(),
                 term);
     }
 

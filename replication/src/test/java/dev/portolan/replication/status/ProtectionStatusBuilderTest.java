@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -181,7 +182,13 @@ class ProtectionStatusBuilderTest {
         return new ApplicationView.GroupView(
                 name,
                 List.of(),
-                Optional.of(new Grant(name, CONFIRMED.epoch(), primary, Generation.NONE, "")),
+                Optional.of(
+                        new Grant(
+                                name,
+                                CONFIRMED.epoch(),
+                                primary,
+                                Generation.NONE,
+                                new GrantCause.First())),
                 Optional.empty(),
                 Set.of(primary),
                 Map.of(primary, reported));

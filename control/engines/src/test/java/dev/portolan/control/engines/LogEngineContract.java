@@ -25,6 +25,7 @@ import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import org.awaitility.Awaitility;
@@ -266,7 +267,7 @@ abstract class LogEngineContract extends ResourceStoreContract {
                         Epoch.NONE,
                         new ClusterName("east"),
                         Generation.NONE,
-                        "test",
+                        new GrantCause.First(),
                         term);
     }
 

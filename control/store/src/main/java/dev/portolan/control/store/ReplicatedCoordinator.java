@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import java.util.Optional;
@@ -46,10 +47,10 @@ public final class ReplicatedCoordinator implements PlanCommitter, EpochStore {
             Epoch expected,
             ClusterName primary,
             Generation floor,
-            String reason,
+            GrantCause cause,
             Term term) {
         return switch (proposer.propose(
-                new StoreCommand.RaiseEpoch(group, expected, primary, floor, reason, term))) {
+                new StoreCommand.RaiseEpoch(group, expected, primary, floor, cause, term))) {
             case StoreResult.EpochResult epochResult -> epochResult.outcome();
             case StoreResult other -> throw unexpected(other);
         };

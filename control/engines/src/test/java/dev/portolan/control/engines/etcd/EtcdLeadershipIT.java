@@ -29,6 +29,7 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import org.junit.jupiter.api.Tag;
@@ -67,7 +68,7 @@ class EtcdLeadershipIT {
                                             Epoch.NONE,
                                             new ClusterName("east"),
                                             Generation.NONE,
-                                            "late",
+                                            new GrantCause.First(),
                                             oldTerm))
                     .isInstanceOfSatisfying(
                             EpochStore.Refused.class,

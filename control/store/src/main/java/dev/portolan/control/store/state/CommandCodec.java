@@ -224,7 +224,7 @@ public final class CommandCodec {
         out.writeNumber(raise.expected().value());
         out.writeString(raise.primary().value());
         out.writeNumber(raise.floor().value());
-        out.writeString(raise.reason());
+        GrantCauseCodec.write(out, raise.cause());
         out.writeNumber(raise.term().value());
     }
 
@@ -234,7 +234,7 @@ public final class CommandCodec {
                 new Epoch(in.readLong()),
                 new ClusterName(in.readString()),
                 new Generation(in.readLong()),
-                in.readString(),
+                GrantCauseCodec.read(in),
                 new Term(in.readLong()));
     }
 

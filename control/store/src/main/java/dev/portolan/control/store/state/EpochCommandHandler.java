@@ -39,11 +39,7 @@ final class EpochCommandHandler {
         }
         Grant grant =
                 new Grant(
-                        raise.group(),
-                        epoch.next(),
-                        raise.primary(),
-                        raise.floor(),
-                        raise.reason());
+                        raise.group(), epoch.next(), raise.primary(), raise.floor(), raise.cause());
         return new StateTransition(
                 state.atTerm(raise.term()).with(grant),
                 new StoreResult.EpochResult(new EpochStore.Raised(grant)),

@@ -115,7 +115,7 @@ final class ResultCodec {
         out.writeNumber(grant.epoch().value());
         out.writeString(grant.primary().value());
         out.writeNumber(grant.floor().value());
-        out.writeString(grant.reason());
+        GrantCauseCodec.write(out, grant.cause());
     }
 
     static Grant readGrant(BinaryReader in) {
@@ -124,7 +124,7 @@ final class ResultCodec {
                 new Epoch(in.readLong()),
                 new ClusterName(in.readString()),
                 new Generation(in.readLong()),
-                in.readString());
+                GrantCauseCodec.read(in));
     }
 
     static void write(BinaryWriter out, Lease lease) {

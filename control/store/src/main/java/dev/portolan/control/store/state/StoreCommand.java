@@ -7,6 +7,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import java.time.Duration;
@@ -58,7 +59,7 @@ public sealed interface StoreCommand {
             Epoch expected,
             ClusterName primary,
             Generation floor,
-            String reason,
+            GrantCause cause,
             Term term)
             implements StoreCommand {}
 

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 
 import java.time.Duration;
@@ -45,7 +46,7 @@ public final class RandomCommands {
                             new Epoch(random.nextInt(4)),
                             new ClusterName(CLUSTERS.get(random.nextInt(3))),
                             new Generation(random.nextInt(9)),
-                            "seed",
+                            new GrantCause.First(),
                             state.term());
             case 4, 5, 6 -> plan(state, random);
             default -> new StoreCommand.Transact(configMapWrites(state, random));

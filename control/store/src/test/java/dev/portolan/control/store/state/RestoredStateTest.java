@@ -13,6 +13,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.VolumeGroup;
 
 import org.junit.jupiter.api.Test;
@@ -197,7 +198,7 @@ class RestoredStateTest {
                                         grant.epoch(),
                                         grant.primary(),
                                         grant.floor(),
-                                        "next",
+                                        new GrantCause.First(),
                                         restored.term()))
                         .next();
 

@@ -14,7 +14,9 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RestorePoint;
 
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +65,36 @@ class StoredFormatsTest {
 
         assertThat(hex(CommandCodec.encode(request))).isEqualTo(golden);
         assertThat(CommandCodec.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);
+    }
+
+    @Test
+    void everyCauseOfAGrantIsReadBack() {
+        var fra = new ClusterName("fra");
+        Instant time = Instant.parse("2026-03-01T12:00:00.5Z");
+        var point = new RestorePoint(new Generation(3), time);
+        var backup = point.heldBy(new RestorePoint.Source(fra, "shop/db/data", "a, b; c", "s3"));
+        for (GrantCause cause :
+                List.of(
+                        new GrantCause.First(),
+                        new GrantCause.Failover("release: lost"),
+                        new GrantCause.Relocate(fra),
+                        new GrantCause.Failback(fra),
+                        new GrantCause.Restore(point),
+                        new GrantCause.FromBackup(
+                                new GrantCause.Restore(backup, Optional.of(time.plusSeconds(1)))),
+                        new GrantCause.Return("late"),
+                        new GrantCause.Reversal(fra, Optional.of("full")),
+                        new GrantCause.Release("deleted"),
+                        new GrantCause.Resync(new Epoch(7)))) {
+            var group = new GroupName(StateFixtures.SHOP, "db", "data");
+            CommandRequest request =
+                    request(
+                            1,
+                            new StoreCommand.RaiseEpoch(
+                                    group, Epoch.NONE, fra, Generation.NONE, cause, new Term(4)));
+
+            assertThat(CommandCodec.decode(CommandCodec.encode(request))).isEqualTo(request);
+        }
     }
 
     @Test
@@ -148,7 +180,7 @@ class StoredFormatsTest {
                                 Epoch.NONE,
                                 new ClusterName("fra"),
                                 new Generation(0),
-                                "first",
+                                new GrantCause.First(),
                                 new Term(4))),
                 request(
                         7,
@@ -157,7 +189,7 @@ class StoredFormatsTest {
                                 Epoch.NONE,
                                 new ClusterName("nyc"),
                                 new Generation(5),
-                                "late",
+                                new GrantCause.Failover("late"),
                                 new Term(4))),
                 request(
                         8,
