@@ -50,6 +50,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The wiring of a node's Kubernetes API, gRPC API and web console, which share security, admission
@@ -105,7 +106,12 @@ final class ApiWiring {
                         KindRegistry.federation().withKinds(ViewKinds.served()),
                         store,
                         new ConversionWebhookProxy(core.loops()::link));
-        admissions = DnsNameAdmission.afterBuiltIns(kinds, core.control());
+        admissions =
+                Stream.concat(
+                                FederationAdmission.checks(kinds, store, core.control()::state)
+                                        .stream(),
+                                Stream.of(new RevocationAdmission(core.control())))
+                        .toList();
         dynamicAdmission =
                 new DynamicAdmission(
                         store,

@@ -1,21 +1,14 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.api.admission.AutoscalerCheck;
-import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.protocol.StatusCause;
-import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.validation.AdmissionCheck;
-import dev.portolan.control.engines.ControlNode;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.dns.names.GlobalNameValidator;
-import dev.portolan.integrations.prometheus.QueryCheck;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,17 +17,6 @@ import java.util.List;
  * delegated to the namespace, or another namespace owns the name.
  */
 record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionCheck {
-    /** Returns all admission checks of a control node, in execution order. */
-    static List<AdmissionCheck> afterBuiltIns(KindLookup kinds, ControlNode control) {
-        List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
-        admissions.add(new DnsNameAdmission(new GlobalNameValidator(control::state)));
-        admissions.add(new RevocationAdmission(control));
-        admissions.add(new AutoscalerCheck());
-        admissions.add(new QueryCheck());
-        admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(control.store())));
-        return List.copyOf(admissions);
-    }
-
     @Override
     public AdmissionCheck.Review review(AdmissionCheck.Input input) {
         Document object = input.object();

@@ -1,20 +1,17 @@
 package dev.portolan.daemon.node;
 
 import com.google.common.base.Suppliers;
+import com.google.common.base.Ticker;
 
 import dev.portolan.api.SystemObjectInitializer;
-import dev.portolan.api.controller.ApiControllers;
 import dev.portolan.api.controller.ScaleSubresourceClient;
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.autoscaling.AutoscalingLoop;
-import dev.portolan.compat.kubefed.sync.KubeFedController;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.dns.names.GlobalNameStatusController;
-import dev.portolan.integrations.alerts.AlertController;
 import dev.portolan.integrations.prometheus.PrometheusMetricSource;
 import dev.portolan.integrations.prometheus.PrometheusProbe;
 import dev.portolan.members.FederationUid;
@@ -37,11 +34,11 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
+import dev.portolan.propagation.runtime.MembersHost;
 import dev.portolan.propagation.runtime.MembersRuntime;
 import dev.portolan.replication.controller.BackupLocationController;
 import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.scheduler.loop.SchedulingLoopDriver;
-import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
 import dev.portolan.telemetry.NodeTelemetry;
 
 import org.slf4j.Logger;
@@ -55,6 +52,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
@@ -188,7 +186,8 @@ final class LeaderLoops implements AutoCloseable {
                                     new MembersRuntime.Extensions(
                                             this::denial,
                                             metrics,
-                                            VaultWiring.secrets(ports.config())),
+                                            VaultWiring.secrets(ports.config()),
+                                            MembersHost.LIVE),
                                     environment.timing().members().withInventory(inventory),
                                     federation,
                                     environment.clock()));
@@ -231,7 +230,17 @@ final class LeaderLoops implements AutoCloseable {
                         events,
                         clock);
         List<Controller<?>> controllers = new ArrayList<>(members.controllers());
-        controllers.addAll(ReplicationControllers.of(volumes, environment.timing().replication()));
+        controllers.addAll(
+                new LeaderControllers(
+                                volumes,
+                                control.committer(),
+                                ports.moves(),
+                                api.router(),
+                                api.kinds(),
+                                environment.random(),
+                                Ticker.systemTicker(),
+                                Executors.newVirtualThreadPerTaskExecutor())
+                        .create(environment.timing().replication(), ports.config().alerts()));
         controllers.add(
                 BackupLocationController.of(
                         volumes,
@@ -241,19 +250,9 @@ final class LeaderLoops implements AutoCloseable {
                                         ControlArchive.write(
                                                 ports.config(), control.backupSource(), archive),
                                 ports.config().node().dataDir())));
-        controllers.add(GlobalNameStatusController.of(clock));
         controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
-        controllers.add(
-                RebalanceController.of(store, control.committer(), events, ports.moves(), clock));
-        controllers.addAll(
-                ApiControllers.of(
-                        store, api.router(), api.kinds(), events, clock, environment.random()));
-        controllers.add(KubeFedController.of(store, api.router(), api.kinds(), events, clock));
         controllers.add(autoscaling(members, api));
         controllers.add(PrometheusProbe.of(store, clock));
-        controllers.add(
-                AlertController.of(
-                        store, events, clock, ports.config().alerts().maxMembersPercent()));
         return controllers;
     }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
  * watches over one HTTP/2 connection, so a member costs one TLS handshake, and a read idle timeout
  * detects a dead connection.
  */
-public final class MemberClientFactory implements AutoCloseable {
+public final class MemberClientFactory implements MemberClients {
     /** A key in the logging context (MDC) of the threads that serve member connections. */
     public static final String LOG_CONTEXT = "member-clients";
 
@@ -69,21 +69,19 @@ public final class MemberClientFactory implements AutoCloseable {
                         Thread.ofVirtual().name("member-client-", 0).factory());
     }
 
-    /**
-     * Returns the shared Vert.x instance, for other connections with the same lifetime as the
-     * clients.
-     */
+    @Override
     public Vertx vertx() {
         return vertx;
     }
 
-    /** Returns a client for one member; the caller closes it. Nothing is sent yet. */
+    @Override
     public KubernetesClient open(String endpoint, MemberCredentials credentials) {
         return open(config(endpoint, credentials).build(), credentials);
     }
 
-    /** Returns a client whose connections pass through a tunnel. */
-    KubernetesClient open(String endpoint, MemberCredentials credentials, TunnelProxy proxy) {
+    @Override
+    public KubernetesClient open(
+            String endpoint, MemberCredentials credentials, TunnelProxy proxy) {
         return open(
                 config(endpoint, credentials)
                         .withHttpsProxy("http://127.0.0.1:" + proxy.port())

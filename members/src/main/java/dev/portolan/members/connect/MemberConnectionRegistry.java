@@ -40,7 +40,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnectionRegistry.class);
 
     private final ResourceStore store;
-    private final MemberClientFactory clients;
+    private final MemberClients clients;
     private final Function<ClusterName, TunnelProxy> tunnels;
     private final MembersOptions options;
     private final ExternalCredentials external;
@@ -52,7 +52,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     /** Creates a registry that is empty until the first {@link #refresh}. */
     public MemberConnectionRegistry(
             ResourceStore store,
-            MemberClientFactory clients,
+            MemberClients clients,
             Function<ClusterName, TunnelProxy> tunnels,
             ExternalCredentials external,
             MembersOptions options) {

@@ -1,5 +1,7 @@
 package dev.portolan.members.health;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
@@ -54,6 +56,7 @@ public final class MemberProber implements AutoCloseable {
     private final IdentityClaims identities;
     private final MembersOptions options;
     private final InstantSource clock;
+    private final Ticker ticker;
     private final Supplier<Optional<MemberCluster>> storedMember;
     private final MemberReadinessTracker readiness;
     private final HeartbeatTracker heartbeats;
@@ -70,7 +73,7 @@ public final class MemberProber implements AutoCloseable {
     /** True while the store has not taken the claim of the identity. */
     private boolean awaitsClaim;
 
-    private long notBeforeNanos = System.nanoTime();
+    private long notBeforeNanos;
     private volatile boolean agentIsReady;
 
     // Both guarded by this.
@@ -89,6 +92,7 @@ public final class MemberProber implements AutoCloseable {
             IdentityClaims identities,
             MembersOptions options,
             InstantSource clock,
+            Ticker ticker,
             Supplier<Optional<MemberCluster>> storedMember,
             HealthEvents.Recorder recorder,
             Runnable wake) {
@@ -99,6 +103,8 @@ public final class MemberProber implements AutoCloseable {
         this.identities = identities;
         this.options = options;
         this.clock = clock;
+        this.ticker = ticker;
+        notBeforeNanos = ticker.read();
         this.storedMember = storedMember;
         Optional<MemberCluster> before = storedMember.get();
         readiness = new MemberReadinessTracker(options, before, clock.instant());
@@ -119,7 +125,7 @@ public final class MemberProber implements AutoCloseable {
      * the next call.
      */
     public Duration probeIfDue() throws InterruptedException {
-        long earlyNanos = notBeforeNanos - System.nanoTime();
+        long earlyNanos = notBeforeNanos - ticker.read();
         if (earlyNanos > 0) {
             return Duration.ofNanos(earlyNanos);
         }
@@ -147,7 +153,7 @@ public final class MemberProber implements AutoCloseable {
         storedMember.get().ifPresent(events::onStoredStatus);
         Duration interval = intervalAfter(result);
         notBeforeNanos =
-                System.nanoTime() + (result.justRecovered() ? interval : MIN_INTERVAL).toNanos();
+                ticker.read() + (result.justRecovered() ? interval : MIN_INTERVAL).toNanos();
         return interval;
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.runtime;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -23,6 +25,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
     private final MemberSessions sessions;
+    private final Ticker ticker;
     private final Listeners<ClusterName> earlyProbes = new Listeners<>();
 
     /** Guarded by this, like changes of the sessions. */
@@ -32,11 +35,13 @@ final class HealthReconciler implements Reconciler<ClusterName> {
             LeaderContext leader,
             MemberConnectionRegistry connections,
             ClusterIdentities identities,
-            MemberSessions sessions) {
+            MemberSessions sessions,
+            Ticker ticker) {
         this.leader = leader;
         this.connections = connections;
         this.identities = identities;
         this.sessions = sessions;
+        this.ticker = ticker;
     }
 
     @Override
@@ -83,6 +88,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
                                     open.connection(),
                                     leader,
                                     identities,
+                                    ticker,
                                     () -> sessions.cacheChanges.publish(name),
                                     sessions.portObjects::publish,
                                     () -> earlyProbes.publish(name)));

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.runtime;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.health.HealthEvents;
@@ -30,6 +32,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
             MemberConnection connection,
             LeaderContext leader,
             ClusterIdentities identities,
+            Ticker ticker,
             Runnable observe,
             Consumer<ResourceKey> portObjects,
             Runnable probe) {
@@ -63,6 +66,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                         identities,
                         leader.options(),
                         leader.clock(),
+                        ticker,
                         stored,
                         events,
                         probe));

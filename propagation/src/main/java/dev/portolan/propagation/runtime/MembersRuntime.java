@@ -8,7 +8,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.ExternalCredentials;
-import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.members.connect.TokenRenewal;
@@ -84,9 +84,16 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** The ports that other modules implement. */
     public record Extensions(
-            CopyAdmission admission, MetricSource metrics, ExternalSecretSource secrets) {
+            CopyAdmission admission,
+            MetricSource metrics,
+            ExternalSecretSource secrets,
+            MembersHost host) {
         public static final Extensions NONE =
-                new Extensions(CopyAdmission.NONE, MetricSource.NONE, ExternalSecretSource.NONE);
+                new Extensions(
+                        CopyAdmission.NONE,
+                        MetricSource.NONE,
+                        ExternalSecretSource.NONE,
+                        MembersHost.LIVE);
     }
 
     private final ResourceStore store;
@@ -95,7 +102,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final FederationUid federation;
     private final MembersOptions options;
     private final InstantSource clock;
-    private final MemberClientFactory clients;
+    private final MemberClients clients;
     private final AgentTunnels tunnels;
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
@@ -103,8 +110,8 @@ public final class MembersRuntime implements AutoCloseable {
 
     private final MemberSessions sessions = new MemberSessions();
 
-    private final ControllerRuntime connecting;
-    private final ControllerRuntime controllers;
+    private final ResourceStore.Subscription connecting;
+    private final ResourceStore.Subscription controllers;
 
     /** The context of the latest term, while this node leads. Guarded by this. */
     private final NavigableMap<Term, LeaderContext> contexts = new TreeMap<>();
@@ -123,7 +130,8 @@ public final class MembersRuntime implements AutoCloseable {
         this.federation = federation;
         this.options = options;
         this.clock = clock;
-        clients = new MemberClientFactory(options.requestTimeout());
+        MembersHost host = extensions.host();
+        clients = host.clients().apply(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
         connections =
                 new MemberConnectionRegistry(
@@ -136,9 +144,9 @@ public final class MembersRuntime implements AutoCloseable {
         leadership.onChange(this::forgetEndedTerms);
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections, deletions));
-        connecting = ControllerRuntime.start(ports.onEveryNode(), List.of(connector));
+        connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
         controllers =
-                ControllerRuntime.start(ports, leaderControllers(limitedStore, writes, extensions));
+                host.driver().apply(ports, leaderControllers(limitedStore, writes, extensions));
     }
 
     /**
@@ -167,7 +175,11 @@ public final class MembersRuntime implements AutoCloseable {
                                 "health",
                                 term ->
                                         new HealthReconciler(
-                                                contextOf(term), connections, identities, sessions))
+                                                contextOf(term),
+                                                connections,
+                                                identities,
+                                                sessions,
+                                                extensions.host().ticker()))
                         .withMaxBackoff(options.maxBackoff()),
                 ofMembers(
                                 "observation",

@@ -3,6 +3,7 @@ package dev.portolan.propagation.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Ticker;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
@@ -153,6 +154,7 @@ class MemberProberIT {
                                 (name, _) -> Optional.of(name),
                                 MembersOptions.DEMO,
                                 InstantSource.system(),
+                                Ticker.systemTicker(),
                                 Optional::empty,
                                 (_, _, _) -> {},
                                 () -> {})) {
@@ -243,6 +245,7 @@ class MemberProberIT {
                                 (member, _) -> Optional.of(member),
                                 MembersOptions.DEMO,
                                 clock,
+                                Ticker.systemTicker(),
                                 Optional::empty,
                                 (_, _, _) -> {},
                                 () -> {})) {

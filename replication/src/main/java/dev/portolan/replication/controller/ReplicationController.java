@@ -1,5 +1,7 @@
 package dev.portolan.replication.controller;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 
 import dev.portolan.controller.ReconcileResult;
@@ -43,17 +45,19 @@ final class ReplicationController implements Reconciler<ResourceKey> {
     private final OperationStatusWriter operationWriter;
     private final ProtectionFinalizer finalizer;
     private final Map<ResourceKey, ReplicationReconciler.State> states = new ConcurrentHashMap<>();
-    private final long startNanos = System.nanoTime();
+    private final Stopwatch running;
 
     ReplicationController(
             ReplicationControllers.Ports ports,
             ApplicationViewReader reader,
             ReplicationOptions options,
+            Ticker ticker,
             Term term) {
         this.ports = ports;
         interval = options.reconcileInterval();
         maxRest = options.statusInterval();
         this.term = term;
+        running = Stopwatch.createStarted(ticker);
         this.reader = reader;
         reconciler = new ReplicationReconciler(options);
         runner = new ReplicationEffectRunner(ports);
@@ -173,6 +177,6 @@ final class ReplicationController implements Reconciler<ResourceKey> {
     }
 
     private Duration sinceStart() {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+        return running.elapsed();
     }
 }

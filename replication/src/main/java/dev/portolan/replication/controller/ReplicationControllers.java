@@ -73,20 +73,28 @@ public final class ReplicationControllers {
      * that needs it.
      */
     public static List<Controller<ResourceKey>> of(Ports ports, ReplicationOptions options) {
+        return of(
+                ports, options, Ticker.systemTicker(), Executors.newVirtualThreadPerTaskExecutor());
+    }
+
+    /**
+     * Returns the controllers on a given monotonic clock, and an executor for parallel requests.
+     */
+    public static List<Controller<ResourceKey>> of(
+            Ports ports, ReplicationOptions options, Ticker ticker, ExecutorService requests) {
         Duration step = options.reconcileInterval();
         Duration mirror = options.statusInterval();
         Duration sweep = mirror.multipliedBy(4);
-        ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
         Supplier<ApplicationViewReader> readers =
                 () ->
                         new ApplicationViewReader(
                                 ports.store(),
                                 ports.members(),
                                 ports.epochs(),
-                                new PlacementVerdictCache(
-                                        ports.placements(), Ticker.systemTicker()),
+                                new PlacementVerdictCache(ports.placements(), ticker),
                                 ports.admission(),
                                 requests,
+                                ticker,
                                 options.memberTimeout());
         return List.of(
                 Controller.of(
@@ -94,7 +102,7 @@ public final class ReplicationControllers {
                                 PER_KEY,
                                 term ->
                                         new ReplicationController(
-                                                ports, readers.get(), options, term))
+                                                ports, readers.get(), options, ticker, term))
                         .withBatchDelay(step.dividedBy(4))
                         .withMaxBackoff(step),
                 Controller.of(

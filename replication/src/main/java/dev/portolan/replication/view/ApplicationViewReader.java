@@ -91,18 +91,18 @@ public final class ApplicationViewReader {
             PlacementVerdictCache verdictCache,
             CopyAdmission admission,
             ExecutorService executor,
+            Ticker ticker,
             Duration memberTimeout) {
         this.store = store;
         this.members = members;
         this.epochs = epochs;
         this.executor = executor;
         this.verdictCache = verdictCache;
-        fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
+        fetcher = new VolumeGroupFetcher(members, executor, ticker, memberTimeout);
         copies = new CopyPreview(store, members, admission);
         // A primary's request for a vote may already have waited a tenth of the timeout for a
         // member.
-        denialCache =
-                new CopyDenialCache(executor, Ticker.systemTicker(), memberTimeout.dividedBy(20));
+        denialCache = new CopyDenialCache(executor, ticker, memberTimeout.dividedBy(20));
         // An unreadable binding grants nothing, and the API's authorizer logs it.
         rules = RuleResolver.backedBy(store, (_, _) -> {});
     }

@@ -1,5 +1,6 @@
 package dev.portolan.replication.view;
 
+import com.google.common.base.Ticker;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -45,10 +46,11 @@ final class VolumeGroupFetcher {
 
     private final MemberPort members;
     private final ExecutorService executor;
+    private final Ticker ticker;
     private final long timeoutNanos;
     private final Map<GroupName, Round> previousRounds = new ConcurrentHashMap<>();
     private final Map<GroupName, Absence> absences = new ConcurrentHashMap<>();
-    private volatile long lastEvictionNanos = System.nanoTime();
+    private volatile long lastEvictionNanos;
 
     /**
      * The members' responses.
@@ -65,9 +67,12 @@ final class VolumeGroupFetcher {
     private record Round(
             Responses responses, Map<ClusterName, Request> unfinished, long endNanos) {}
 
-    VolumeGroupFetcher(MemberPort members, ExecutorService executor, Duration timeout) {
+    VolumeGroupFetcher(
+            MemberPort members, ExecutorService executor, Ticker ticker, Duration timeout) {
         this.members = members;
         this.executor = executor;
+        this.ticker = ticker;
+        lastEvictionNanos = ticker.read();
         timeoutNanos = timeout.toNanos();
     }
 
@@ -81,7 +86,7 @@ final class VolumeGroupFetcher {
 
     Responses fetch(GroupName group, List<ClusterName> queried, Optional<ClusterName> primary)
             throws InterruptedException {
-        long startNanos = System.nanoTime();
+        long startNanos = ticker.read();
         evictOldRounds(startNanos);
         Optional<Round> previous = Optional.ofNullable(previousRounds.remove(group));
         Map<ClusterName, Request> requests = new HashMap<>();
@@ -128,7 +133,7 @@ final class VolumeGroupFetcher {
                                     && object.status().lease().request() == object.spec().renewed();
                     maxWaitNanos = timeoutNanos / (mayWait ? 3 : 10);
                 }
-            } else if (deadline - System.nanoTime() > 0) {
+            } else if (deadline - ticker.read() > 0) {
                 unfinished.put(member, request);
                 previous.ifPresent(round -> copy(member, round.responses(), responses));
             } else {
@@ -142,7 +147,7 @@ final class VolumeGroupFetcher {
         absent.addAll(Sets.difference(responses.reachable(), responses.volumeGroups().keySet()));
         absences.put(group, new Absence(absent, known.sinceNanos()));
         if (voteRequested) {
-            previousRounds.put(group, new Round(responses, unfinished, System.nanoTime()));
+            previousRounds.put(group, new Round(responses, unfinished, ticker.read()));
         }
         return responses;
     }
@@ -163,7 +168,7 @@ final class VolumeGroupFetcher {
     /**
      * Adds a member's response, and returns false if the request is still running at the deadline.
      */
-    private static boolean await(
+    private boolean await(
             GroupName group,
             ClusterName member,
             Request request,
@@ -172,7 +177,7 @@ final class VolumeGroupFetcher {
             throws InterruptedException {
         try {
             request.response()
-                    .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    .get(deadlineNanos - ticker.read(), TimeUnit.NANOSECONDS)
                     .ifPresent(object -> responses.volumeGroups().put(member, object));
             responses.reachable().add(member);
         } catch (TimeoutException e) {

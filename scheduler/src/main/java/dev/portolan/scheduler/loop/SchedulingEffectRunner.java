@@ -23,14 +23,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Executes the scheduling loop's effects. Each store write and plugin call runs on its own virtual
- * thread, so the loop does not wait for them. Thread-safe.
+ * Executes the scheduling loop's effects. Each store write and plugin call is a task of an
+ * executor, so the loop does not wait for them. Closing the runner stops the executor. Thread-safe.
  */
-final class SchedulingEffectRunner implements AutoCloseable {
+public final class SchedulingEffectRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingEffectRunner.class);
 
     private final ResourceStore store;
@@ -39,15 +38,17 @@ final class SchedulingEffectRunner implements AutoCloseable {
     private final EventSink events;
     private final PlacementPluginClient plugins;
     private final InstantSource clock;
-    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService executor;
 
-    SchedulingEffectRunner(
+    public SchedulingEffectRunner(
             ResourceStore store,
             PlanCommitter committer,
             Leadership leadership,
             EventSink events,
             PlacementPluginClient plugins,
-            InstantSource clock) {
+            InstantSource clock,
+            ExecutorService executor) {
+        this.executor = executor;
         this.store = store;
         this.plugins = plugins;
         this.clock = clock;
@@ -61,7 +62,7 @@ final class SchedulingEffectRunner implements AutoCloseable {
      *
      * @param results receives the results on other threads; may block
      */
-    void run(List<SchedulingEffect> effects, Consumer<SchedulingInput> results) {
+    public void run(List<SchedulingEffect> effects, Consumer<SchedulingInput> results) {
         for (SchedulingEffect effect : effects) {
             switch (effect) {
                 case SchedulingEffect.Commit commit ->

@@ -33,6 +33,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -85,7 +86,14 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         this.decider = decider;
         this.clock = clock;
         this.runner =
-                new SchedulingEffectRunner(store, committer, leadership, events, plugins, clock);
+                new SchedulingEffectRunner(
+                        store,
+                        committer,
+                        leadership,
+                        events,
+                        plugins,
+                        clock,
+                        Executors.newVirtualThreadPerTaskExecutor());
         this.thread = Thread.ofVirtual().name("placement-loop").unstarted(this::run);
     }
 

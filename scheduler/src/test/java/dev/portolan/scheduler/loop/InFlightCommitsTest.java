@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 
 /**
  * Tests how the scheduling loop accounts for capacity while commits are in flight: decided, but not
@@ -89,7 +90,8 @@ final class InFlightCommitsTest {
                                 Leadership.always(commit.commit().term()),
                                 (_, _, _, _) -> {},
                                 PlacementPluginClient.none(),
-                                InstantSource.system())) {
+                                InstantSource.system(),
+                                Executors.newVirtualThreadPerTaskExecutor())) {
             runner.run(List.of(commit), result::complete);
 
             assertThat(result)
