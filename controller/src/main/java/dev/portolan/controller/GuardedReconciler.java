@@ -190,10 +190,11 @@ final class GuardedReconciler<K> {
         if ((cause instanceof StoreException failure && !failure.isRefusal())
                 || cause instanceof MemberException) {
             // The health check logs a member's outage once, instead of every key at every retry.
-            boolean isUnreachable =
+            boolean isKnown =
                     cause instanceof MemberException request
-                            && request.reason() == MemberException.Reason.UNREACHABLE;
-            LOG.atLevel(isUnreachable ? Level.DEBUG : Level.INFO)
+                            && (request.reason() == MemberException.Reason.UNREACHABLE
+                                    || request.reason() == MemberException.Reason.PAUSED);
+            LOG.atLevel(isKnown ? Level.DEBUG : Level.INFO)
                     .log(
                             "event=reconcile-failed controller={} object=\"{}\" reason=\"{}\"",
                             controller.name(),

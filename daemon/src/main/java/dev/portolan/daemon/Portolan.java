@@ -14,13 +14,16 @@ import dev.portolan.cli.command.JoinCommand;
 import dev.portolan.cli.command.JoinTokenCommand;
 import dev.portolan.cli.command.MigrateCommand;
 import dev.portolan.cli.command.NodesCommand;
+import dev.portolan.cli.command.PauseCommand;
 import dev.portolan.cli.command.PlaceCommand;
 import dev.portolan.cli.command.PolicyCommand;
 import dev.portolan.cli.command.RebalanceCommand;
 import dev.portolan.cli.command.ReleaseCommand;
+import dev.portolan.cli.command.ResumeCommand;
 import dev.portolan.cli.command.RevokeCommand;
 import dev.portolan.cli.command.RolloutCommand;
 import dev.portolan.cli.command.StatusCommand;
+import dev.portolan.cli.command.TakeOverCommand;
 import dev.portolan.cli.command.UnjoinCommand;
 import dev.portolan.cli.command.WhatIfCommand;
 import dev.portolan.daemon.command.AgentCommand;
@@ -93,6 +96,9 @@ public final class Portolan {
                     BackupCommand.class,
                     EncryptionCommand.class,
                     RevokeCommand.class,
+                    PauseCommand.class,
+                    TakeOverCommand.class,
+                    ResumeCommand.class,
                     CompletionCommand.class,
                     HelpCommand.class);
 

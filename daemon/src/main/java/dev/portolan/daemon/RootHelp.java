@@ -44,6 +44,9 @@ final class RootHelp {
               backup         Create, verify and restore backups
               encryption     Manage the keys that encrypt Secrets at rest
               revoke         Revoke the certificates of a node, an agent or a user
+              pause          Stop changes to workloads in all members
+              take-over      Keep the members' newer objects after a restore
+              resume         End a pause, or show what that would change
 
             Run a server:
               daemon         Run one node of the control cluster

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -82,6 +83,11 @@ public final class ManagedMetadata {
      * Annotation under {@code drift.mode: Report}: the fields that the member changed in the apply.
      */
     public static final String MUTATED = "portolan.dev/mutated";
+
+    /**
+     * Annotation of a StatefulSet: it still has pods that a restore has taken from its template.
+     */
+    public static final String ROLLING_BACK = "portolan.dev/rolling-back";
 
     /** The server-side apply field manager. */
     public static final String FIELD_MANAGER = "portolan";
@@ -172,6 +178,14 @@ public final class ManagedMetadata {
         return numericAnnotation(object, TERM).map(Term::new);
     }
 
+    /**
+     * Returns true if a copy was last written before a stale control cluster resumed, so from a
+     * state that may be lost.
+     */
+    public static boolean predatesResume(Document copy, ControlState control) {
+        return term(copy).filter(term -> term.value() < control.status().resumeTerm()).isPresent();
+    }
+
     /** Returns a copy of the manifest with the federation label and the content digest added. */
     public static Document stamp(Document body, FederationUid federation) {
         return body.edit(root -> stampInPlace(root, federation));
@@ -188,7 +202,7 @@ public final class ManagedMetadata {
     public static void putRemoval(Document copy, ObjectNode patch) {
         WholeBudget.putRestoration(copy, patch);
         patch.withObject("/metadata/labels").putNull(FEDERATION);
-        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES, MUTATED)
+        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES, MUTATED, ROLLING_BACK)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 

@@ -2,6 +2,7 @@ package dev.portolan.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -10,6 +11,7 @@ import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ProtectedApplication;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 import org.slf4j.Logger;
@@ -27,6 +29,10 @@ import java.util.function.Supplier;
  */
 final class FederationMetrics implements MultiCollector {
     private static final Logger LOG = LoggerFactory.getLogger(FederationMetrics.class);
+
+    private static final GaugeSamples.Family PAUSED =
+            new GaugeSamples.Family(
+                    "portolan_paused", "1 if the control cluster is paused for this cause.");
 
     private final Supplier<Optional<FederationState>> currentState;
     private final InstantSource clock;
@@ -57,6 +63,10 @@ final class FederationMetrics implements MultiCollector {
                 stored ->
                         RecoveryMetrics.add(
                                 samples, BackupLocation.read(stored.content()), clock.instant()));
+        Optional<ControlState.Cause> pause = ControlState.of(state.get(ControlState.KEY)).cause();
+        for (ControlState.Cause cause : ControlState.Cause.values()) {
+            samples.add(PAUSED, Labels.of("cause", cause.name()), pause.equals(Optional.of(cause)));
+        }
         RolloutMetrics.addZeros(samples);
         forEach(
                 state,

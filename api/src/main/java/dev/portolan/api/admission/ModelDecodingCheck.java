@@ -4,6 +4,7 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
@@ -43,6 +44,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
     private static final Map<ResourceType, Consumer<Document>> DECODERS =
             Map.ofEntries(
                     Map.entry(ResourceType.REBALANCES, Rebalance::read),
+                    Map.entry(ResourceType.CONTROL_STATES, ControlState::read),
                     Map.entry(ResourceType.MEMBER_CLUSTERS, MemberCluster::read),
                     Map.entry(ResourceType.PLACEMENT_POLICIES, PlacementPolicy::read),
                     Map.entry(ResourceType.CLUSTER_PLACEMENT_POLICIES, PlacementPolicy::read),

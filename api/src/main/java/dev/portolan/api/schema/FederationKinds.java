@@ -19,6 +19,7 @@ final class FederationKinds {
                     "clusteroverridepolicies",
                     "placementquotas",
                     "rebalances",
+                    "controlstates",
                     "placementplugins",
                     "resourceinterpreters",
                     "globalnames",

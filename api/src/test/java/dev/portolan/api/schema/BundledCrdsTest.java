@@ -10,6 +10,7 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
@@ -75,6 +76,8 @@ class BundledCrdsTest {
                 Arguments.of("placementquotas", "spec", PlacementQuota.Spec.class),
                 Arguments.of("placementquotas", "status", PlacementQuota.Status.class),
                 Arguments.of("rebalances", "spec", Rebalance.Spec.class),
+                Arguments.of("controlstates", "spec", ControlState.Spec.class),
+                Arguments.of("controlstates", "status", ControlState.Status.class),
                 Arguments.of("placementplugins", "spec", PlacementPlugin.Spec.class),
                 Arguments.of("resourceinterpreters", "spec", ResourceInterpreter.Spec.class),
                 Arguments.of("globalnames", "spec", GlobalName.Spec.class),

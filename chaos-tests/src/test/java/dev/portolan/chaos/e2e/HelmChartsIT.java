@@ -265,6 +265,7 @@ class HelmChartsIT {
     private void verifyRestoredAndUnjoin(HelmRelease release, List<String> configMaps) {
         release.awaitPods(3);
         assertThat(configMaps(release)).isEqualTo(configMaps);
+        release.portolan("resume");
         assertThat(release.portolan("nodes")).containsPattern("(?s)(portolan-.*){3}");
         verifyPlacement(release, 6);
 

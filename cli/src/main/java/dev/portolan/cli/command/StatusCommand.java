@@ -38,7 +38,11 @@ public final class StatusCommand implements Callable<Integer> {
                             .toList();
             var status =
                     FederationStatus.of(
-                            controlNodes(config),
+                            controlNodes(config)
+                                    + new ControlStateClient(control)
+                                            .describePause()
+                                            .map("; "::concat)
+                                            .orElse(""),
                             members,
                             placements,
                             control.list(ResourceType.SERVICE_IMPORTS, Namespace.NONE).size());

@@ -3,6 +3,7 @@ package dev.portolan.cli.join;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
@@ -109,6 +110,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
         VolumeAgentRemoval.deleteBackupCredentials(cluster);
         List.of(
                         AgentObjects.HEARTBEAT,
+                        new FederationUid(federationUid).leaderLease(),
                         AgentObjects.REPORT,
                         JoinToken.SECRET,
                         VolumeCertificates.MEMBER_SECRET,

@@ -40,8 +40,12 @@ final class RestoreReport {
                 + ExplainReport.table(rows)
                 + "\n"
                 + "Next:\n"
-                + "1. Stop every node of the old control cluster, and never start one again.\n"
+                + "1. Unless this is a rehearsal, stop every node of the old control cluster, and"
+                + " never start one again.\n"
                 + startSteps(config.control().engine())
+                + "\n"
+                + "It starts paused. Check `portolan resume --dry-run`, then run `portolan"
+                + " resume`.\n"
                 + (PkiDirectory.fingerprint(config).isPresent()
                         ? ""
                         : "\nWarning: %s has no certificate authority. Put the old one there first, or the node creates one that no member or user trusts.\n"

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.base.Ticker;
 
 import dev.portolan.api.SystemObjectInitializer;
+import dev.portolan.api.controller.ApiTemplateWriter;
 import dev.portolan.api.controller.ScaleSubresourceClient;
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.schema.KindRegistry;
@@ -252,6 +253,7 @@ final class LeaderLoops implements AutoCloseable {
                                 ports.config().node().dataDir())));
         controllers.add(telemetry.controllerPorts().failures().controller(store, clock));
         controllers.add(autoscaling(members, api));
+        controllers.add(members.takeOver(new ApiTemplateWriter(api.router(), api.kinds())));
         controllers.add(PrometheusProbe.of(store, clock));
         return controllers;
     }

@@ -51,6 +51,7 @@ public final class MemberConnection implements AutoCloseable {
     private final ClusterName member;
     private final KubernetesClient client;
     private final MemberApi api;
+    private final WriteAuthority authority;
     private final Map<Namespace, Boolean> knownNamespaces =
             CacheBuilder.newBuilder()
                     .maximumSize(MAX_KNOWN_NAMESPACES)
@@ -61,6 +62,15 @@ public final class MemberConnection implements AutoCloseable {
     private volatile boolean closed;
 
     public MemberConnection(ClusterName member, KubernetesClient client, Duration requestTimeout) {
+        this(member, client, requestTimeout, WriteAuthority.UNLIMITED);
+    }
+
+    MemberConnection(
+            ClusterName member,
+            KubernetesClient client,
+            Duration requestTimeout,
+            WriteAuthority authority) {
+        this.authority = authority;
         this.member = member;
         this.client = client;
         this.api = new MemberApi(member, client, requestTimeout);
@@ -182,8 +192,10 @@ public final class MemberConnection implements AutoCloseable {
      *
      * @param cached the object in the informer cache; empty if it is not there
      */
-    public Document apply(Document object, Optional<Document> cached, Term term, WriteGuard guard) {
+    public Document apply(
+            Document object, Optional<Document> cached, Term raftTerm, WriteGuard guard) {
         ApiCatalog.Resource resource = resource(object);
+        var key = new ResourceKey(resource.type(), object.namespace(), object.name());
         String path = resource.path(object.namespace().name(), object.name());
         String action =
                 "apply "
@@ -193,6 +205,7 @@ public final class MemberConnection implements AutoCloseable {
                         + object.name();
         boolean createsNamespace = resource.namespaced() && !ManagedMetadata.isImport(object);
         if (createsNamespace) {
+            var _ = authorize(key, cached, Optional.of(object), raftTerm);
             ensureNamespace(object);
         }
         // The cache has no managedFields.
@@ -206,6 +219,7 @@ public final class MemberConnection implements AutoCloseable {
         for (int attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
             Optional<Document> existing =
                     attempt == 0 && !needsFieldManagers ? cached : read(path, action);
+            Term term = authorize(key, existing, Optional.of(object), raftTerm);
             existing.filter(found -> ManagedMetadata.haveSameFederation(found, object))
                     .ifPresent(found -> requireNoNewerTerm(found, term, action));
             existing.ifPresent(found -> requireAllowed(found, guard));
@@ -271,6 +285,8 @@ public final class MemberConnection implements AutoCloseable {
      * resourceVersion as the precondition.
      */
     public void applyStatus(ResourceKey key, Document object) {
+        // A status carries no term.
+        var _ = authorize(key, Optional.of(object), Optional.of(object), new Term(0));
         ApiCatalog.Resource resource = resource(key.type());
         Document observed = resource.withKind(object.mutableCopy());
         String path = resource.path(key.namespace().name(), key.name());
@@ -304,7 +320,7 @@ public final class MemberConnection implements AutoCloseable {
         var _ =
                 change(
                         key,
-                        "delete",
+                        Optional.empty(),
                         term,
                         guard,
                         (path, live) -> sendDelete(path, live, "Background"));
@@ -315,7 +331,7 @@ public final class MemberConnection implements AutoCloseable {
         var _ =
                 change(
                         key,
-                        "delete",
+                        Optional.empty(),
                         term,
                         guard,
                         (path, live) -> sendDelete(path, live, "Orphan"));
@@ -326,7 +342,8 @@ public final class MemberConnection implements AutoCloseable {
      * gone or terminating.
      */
     public Optional<Document> patch(ResourceKey key, Document patch, Term term, WriteGuard guard) {
-        return change(key, "patch", term, guard, (path, live) -> sendPatch(path, patch, live));
+        return change(
+                key, Optional.of(patch), term, guard, (path, live) -> sendPatch(path, patch, live));
     }
 
     /**
@@ -334,7 +351,8 @@ public final class MemberConnection implements AutoCloseable {
      * gone.
      */
     public Optional<Document> patchIfUnchanged(
-            ResourceKey key, Document cached, Document patch, Term term) {
+            ResourceKey key, Document cached, Document patch, Term raftTerm) {
+        Term term = authorize(key, Optional.of(cached), Optional.of(patch), raftTerm);
         String action = "patch " + key;
         requireNoNewerTerm(cached, term, action);
         String path = resource(key.type()).path(key.namespace().name(), key.name());
@@ -357,12 +375,12 @@ public final class MemberConnection implements AutoCloseable {
      */
     private Optional<Document> change(
             ResourceKey key,
-            String verb,
+            Optional<Document> patch,
             Term term,
             WriteGuard guard,
             BiFunction<String, Document, MemberApi.Response> request) {
         String path = resource(key.type()).path(key.namespace().name(), key.name());
-        String action = verb + " " + key;
+        String action = (patch.isPresent() ? "patch " : "delete ") + key;
         MemberApi.Response response = new MemberApi.Response(409, Document.empty());
         for (int attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
             Optional<Document> existing = read(path, action);
@@ -370,13 +388,18 @@ public final class MemberConnection implements AutoCloseable {
                 return Optional.empty();
             }
             requireAllowed(existing.get(), guard);
-            requireNoNewerTerm(existing.get(), term, action);
+            requireNoNewerTerm(existing.get(), authorize(key, existing, patch, term), action);
             response = request.apply(path, existing.get());
             if (response.code() != 409) {
                 return api.bodyIfFound(response, action);
             }
         }
         throw api.refused(action, response);
+    }
+
+    private Term authorize(
+            ResourceKey key, Optional<Document> live, Optional<Document> body, Term raftTerm) {
+        return authority.authorize(new WriteAuthority.Request(member, key, live, body), raftTerm);
     }
 
     private void ensureNamespace(Document object) {

@@ -44,6 +44,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
     private final Function<ClusterName, TunnelProxy> tunnels;
     private final MembersOptions options;
     private final ExternalCredentials external;
+    private final WriteAuthority authority;
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
     private final Map<ClusterName, StreamingClient> streamingClients = new ConcurrentHashMap<>();
 
@@ -55,7 +56,9 @@ public final class MemberConnectionRegistry implements AutoCloseable {
             MemberClients clients,
             Function<ClusterName, TunnelProxy> tunnels,
             ExternalCredentials external,
+            WriteAuthority authority,
             MembersOptions options) {
+        this.authority = authority;
         this.external = external;
         this.tunnels = tunnels;
         this.store = store;
@@ -206,7 +209,7 @@ public final class MemberConnectionRegistry implements AutoCloseable {
         var client =
                 tunnel.map(proxy -> clients.open(access.endpoint(), access.credentials(), proxy))
                         .orElseGet(() -> clients.open(access.endpoint(), access.credentials()));
-        var connection = new MemberConnection(name, client, options.requestTimeout());
+        var connection = new MemberConnection(name, client, options.requestTimeout(), authority);
         streamingClients.put(name, new StreamingClient(clients.vertx(), name, access, tunnel));
         return connection;
     }

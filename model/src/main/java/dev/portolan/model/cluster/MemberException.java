@@ -9,6 +9,8 @@ public final class MemberException extends RuntimeException {
         REFUSED,
         /** The member's API server found the object or its change invalid (HTTP 422). */
         INVALID,
+        /** The request was not sent, because the control cluster is paused. */
+        PAUSED,
         /** A leader with a higher Raft term has already written the object. */
         FENCED
     }

@@ -86,6 +86,8 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "clusteroverridepolicies");
     public static final ResourceType PLACEMENT_QUOTAS =
             new ResourceType(PORTOLAN_GROUP, "placementquotas");
+    public static final ResourceType CONTROL_STATES =
+            new ResourceType(PORTOLAN_GROUP, "controlstates");
     public static final ResourceType REBALANCES = new ResourceType(PORTOLAN_GROUP, "rebalances");
     public static final ResourceType SCALING_SCHEDULES =
             new ResourceType(PORTOLAN_GROUP, "scalingschedules");

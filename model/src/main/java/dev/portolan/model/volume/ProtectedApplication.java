@@ -137,6 +137,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         /** The reason of a condition while only a person can tell which volumes are current. */
         public static final String STALE_VOLUMES = "StaleVolumes";
 
+        /**
+         * The reason of a condition while the primary needs a vote that a paused control cluster
+         * cannot give.
+         */
+        public static final String AWAITS_RESUME = "AwaitsResume";
+
         /** The condition that an application has if its policy names a bucket. */
         public static final String BACKED_UP = "BackedUp";
 

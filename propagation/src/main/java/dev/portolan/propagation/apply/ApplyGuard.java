@@ -4,6 +4,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -45,7 +46,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule w
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {
             return ManagedMetadata.revision(apply.body())
-                    .flatMap(own -> checkRevision(existing, own));
+                    .flatMap(own -> checkRevision(existing, own, whenScaled.control()));
         }
         String owner = hasOurLabel ? null : existing.labels().get(ManagedMetadata.FEDERATION);
         if (WorkloadAdoption.isAllowedBy(existing)
@@ -84,9 +85,13 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule w
                 || adoption.selects(existing);
     }
 
-    static Optional<String> checkRevision(Document existing, Revision own) {
+    /** A revision of a lost state is not comparable. */
+    static Optional<String> checkRevision(Document existing, Revision own, ControlState control) {
         return ManagedMetadata.revision(existing)
-                .filter(live -> live.isAfter(own))
+                .filter(live ->
+                        live.isAfter(own)
+                                && !control.isStale()
+                                && !ManagedMetadata.predatesResume(existing, control))
                 .map(live -> "the member has revision " + live + ", which is newer than " + own);
     }
 

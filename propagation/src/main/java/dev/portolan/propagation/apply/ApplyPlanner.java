@@ -218,7 +218,10 @@ final class ApplyPlanner {
                         "waits until the copy in "
                                 + writer
                                 + " has stopped, since it writes to volumes")
-                .or(() -> live.flatMap(copy -> ApplyGuard.checkRevision(copy, revision)));
+                .or(() ->
+                        live.flatMap(copy ->
+                                ApplyGuard.checkRevision(
+                                        copy, revision, context.desiredState().control())));
     }
 
     /** A Namespace is written only if it has labels or annotations to add or remove. */

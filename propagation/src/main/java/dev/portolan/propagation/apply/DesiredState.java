@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -125,5 +126,10 @@ public record DesiredState(
             types.add(ResourceType.CUSTOM_RESOURCE_DEFINITIONS);
         }
         return types;
+    }
+
+    /** Returns the state of the pause, as of these templates. */
+    public ControlState control() {
+        return ControlState.of(templates.apply(ControlState.KEY));
     }
 }

@@ -10,6 +10,8 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,13 +31,15 @@ import java.util.function.Predicate;
  *     with its namespace
  * @param keptDeletion looks up the last state of one of the {@link KeptDeletions}
  */
+@RecordBuilder
 public record PropagationControls(
         Map<ResourceKey, List<Use>> uses,
         Set<ResourceKey> awaitingStart,
         Set<ClusterName> suspendedMembers,
         BiFunction<ResourceKey, Document, Optional<String>> unplacedSuspension,
         Predicate<ResourceKey> isAbandoned,
-        Function<ResourceKey, Optional<StoredObject>> keptDeletion) {
+        Function<ResourceKey, Optional<StoredObject>> keptDeletion)
+        implements PropagationControlsBuilder.With {
     public static final PropagationControls NONE =
             new PropagationControls(
                     Map.of(),

@@ -168,7 +168,10 @@ final class SuspensionRule {
 
     private Optional<String> memberSuspension() {
         return controls.suspendedMembers().contains(context.member())
-                ? Optional.of("waits while the member is suspended")
+                ? Optional.of(
+                        context.desiredState().control().isPaused()
+                                ? "waits while the control cluster is paused"
+                                : "waits while the member is suspended")
                 : Optional.empty();
     }
 

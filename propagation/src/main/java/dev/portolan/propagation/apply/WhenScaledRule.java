@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import com.google.common.primitives.Longs;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.resource.Document;
@@ -20,17 +21,21 @@ import java.util.Set;
  * other reason says {@code Retain}. The first write after those pods have gone restores {@code
  * Delete}; Kubernetes never deletes a claim that has no pod. Pure.
  *
+ * <p>A restored template may ask for fewer pods than its user last did. So no scale-down counts as
+ * the user's until the copy has been within the template's ordinals once since the resume.
+ *
  * @param requestedEnd the lowest ordinal above those that the user asks for
  * @param usedObjects see {@link MemberFacts#usedObjects}
  */
-record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
+record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects, ControlState control) {
     /** The rule under which no ordinal counts as given up. */
-    static final WhenScaledRule RETAIN_ALL = new WhenScaledRule(Long.MAX_VALUE, Set.of());
+    static final WhenScaledRule RETAIN_ALL =
+            new WhenScaledRule(Long.MAX_VALUE, Set.of(), ControlState.INITIAL);
 
     static WhenScaledRule of(ResourceKey key, ApplyContext context) {
         DesiredObject newest = context.desiredState().byKey().get(key);
         if (newest == null || !key.type().equals(ResourceType.STATEFUL_SETS)) {
-            return RETAIN_ALL;
+            return new WhenScaledRule(Long.MAX_VALUE, Set.of(), context.desiredState().control());
         }
         DesiredObject desired = newest.in(context.member());
         Document template = desired.template().content();
@@ -39,7 +44,8 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
                                 instanceof OverrideResult.Applied(Document overridden)
                         ? Math.max(ordinals(template).end(), ordinals(overridden).end())
                         : Long.MAX_VALUE;
-        return new WhenScaledRule(end, context.facts().usedObjects());
+        return new WhenScaledRule(
+                end, context.facts().usedObjects(), context.desiredState().control());
     }
 
     /** Returns the manifest to write over a StatefulSet. */
@@ -48,7 +54,18 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
                 deletesClaims(manifest)
                         && (removesRequestedPods(manifest, live)
                                 || (!deletesClaims(live) && hasLeavingPods(live)));
-        return endangersClaims ? ClaimRetention.retaining(manifest, "whenScaled") : manifest;
+        Document safe =
+                endangersClaims ? ClaimRetention.retaining(manifest, "whenScaled") : manifest;
+        return mayRollBack(live) && ordinals(manifest).end() > requestedEnd
+                ? safe.edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.ROLLING_BACK, "true"))
+                : safe;
+    }
+
+    private boolean mayRollBack(Document live) {
+        return ManagedMetadata.predatesResume(live, control)
+                || live.has("metadata", "annotations", ManagedMetadata.ROLLING_BACK);
     }
 
     /**
@@ -72,6 +89,7 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects) {
         boolean isScaleDown =
                 after.start() == before.start()
                         && after.end() >= requestedEnd
+                        && !mayRollBack(live)
                         && overrides(manifest).equals(overrides(live));
         return after.intersect(before).size() < before.size() && !isScaleDown;
     }

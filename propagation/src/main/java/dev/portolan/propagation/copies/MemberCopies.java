@@ -136,6 +136,7 @@ final class MemberCopies {
     private boolean isWritable() {
         return view.health().acceptsWrites()
                 && view.observed()
+                && !snapshot.intents().control().isStale()
                 && view.derivedObjects().isPresent()
                 && snapshot.members().containsKey(view.member());
     }

@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -327,7 +328,9 @@ public final class FederationIndex {
                 new PropagationControls(
                         uses,
                         awaitingStart,
-                        suspendedMembers,
+                        ControlState.of(objects.find(ControlState.KEY)).isPaused()
+                                ? members.keySet()
+                                : suspendedMembers,
                         (key, copy) -> reader.unplacedSuspension(key, copy, stored),
                         key ->
                                 reader.isAbandoned(

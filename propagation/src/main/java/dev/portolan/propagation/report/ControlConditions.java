@@ -43,6 +43,7 @@ final class ControlConditions {
     private final Map<ClusterName, MemberView> views;
     private final StartCondition start;
     private final Instant now;
+    private final boolean isPaused;
 
     ControlConditions(
             FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
@@ -50,6 +51,7 @@ final class ControlConditions {
         this.views = views;
         this.start = new StartCondition(snapshot);
         this.now = now;
+        isPaused = snapshot.intents().control().isPaused();
     }
 
     /** Returns those of a Placement's conditions that this class builds. */
@@ -131,9 +133,13 @@ final class ControlConditions {
                         .ifPresent(source -> causes.add(key + " is suspended by " + source));
             }
         }
-        membersOf(placement)
-                .filter(controls.suspendedMembers()::contains)
-                .forEach(member -> causes.add("member " + member + " is suspended"));
+        if (isPaused) {
+            causes.add("the control cluster is paused");
+        } else {
+            membersOf(placement)
+                    .filter(controls.suspendedMembers()::contains)
+                    .forEach(member -> causes.add("member " + member + " is suspended"));
+        }
         membersOf(placement)
                 .filter(member -> controls.isRevoked(workload, member))
                 .forEach(member ->

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberObserver;
+import dev.portolan.propagation.pause.LeaderLeaseRenewer;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -63,7 +64,14 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                         connection,
                         leader.views().cacheUsage(),
                         observer,
-                        identities,
+                        // No write may reach the member before its lease has been checked.
+                        (name, id) ->
+                                identities
+                                        .tryClaim(name, id)
+                                        .filter(holder ->
+                                                !holder.equals(name)
+                                                        || LeaderLeaseRenewer.tryCheck(
+                                                                leader, connection)),
                         leader.options(),
                         leader.clock(),
                         ticker,

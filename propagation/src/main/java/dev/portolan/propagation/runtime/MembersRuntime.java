@@ -1,5 +1,7 @@
 package dev.portolan.propagation.runtime;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
 import dev.portolan.controller.ControllerRuntime;
@@ -24,6 +26,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.policy.CopyAdmission;
@@ -43,6 +46,11 @@ import dev.portolan.propagation.disruption.BudgetReconciler;
 import dev.portolan.propagation.disruption.BudgetWriter;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
+import dev.portolan.propagation.pause.LeaderLeaseRenewer;
+import dev.portolan.propagation.pause.LeaseSightings;
+import dev.portolan.propagation.pause.PauseGate;
+import dev.portolan.propagation.pause.ResumeReconciler;
+import dev.portolan.propagation.pause.TakeOverReconciler;
 import dev.portolan.propagation.peers.RemotePeerReconciler;
 import dev.portolan.propagation.report.LoadBalancerResolver;
 import dev.portolan.propagation.report.MemberStatusReporter;
@@ -106,6 +114,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final AgentTunnels tunnels;
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
+    private final PauseGate gate;
     private final KeptDeletions deletions = new KeptDeletions();
 
     private final MemberSessions sessions = new MemberSessions();
@@ -133,12 +142,20 @@ public final class MembersRuntime implements AutoCloseable {
         MembersHost host = extensions.host();
         clients = host.clients().apply(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
+        gate =
+                new PauseGate(
+                        store,
+                        () ->
+                                leadership
+                                        .leaderTerm()
+                                        .flatMap(term -> contextOf(term).feed().current()));
         connections =
                 new MemberConnectionRegistry(
                         store,
                         clients,
                         tunnels::proxyFor,
                         new ExternalCredentials(extensions.secrets(), events),
+                        gate,
                         options);
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
@@ -169,6 +186,8 @@ public final class MembersRuntime implements AutoCloseable {
     private List<Controller<?>> leaderControllers(
             ResourceStore limitedStore, MemberWriteObserver writes, Extensions extensions) {
         var applies = new Listeners<ClusterName>();
+        Ticker ticker = extensions.host().ticker();
+        var sightings = new LeaseSightings(ticker, options.heartbeatTimeout());
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed(), deletions),
                 ofMembers(
@@ -179,7 +198,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 connections,
                                                 identities,
                                                 sessions,
-                                                extensions.host().ticker()))
+                                                ticker))
                         .withMaxBackoff(options.maxBackoff()),
                 ofMembers(
                                 "observation",
@@ -218,6 +237,18 @@ public final class MembersRuntime implements AutoCloseable {
                                         term,
                                         sessions::verifiedConnection,
                                         writes)),
+                ofMembers(
+                                "leader-leases",
+                                term ->
+                                        new LeaderLeaseRenewer(
+                                                contextOf(term), sessions, gate, sightings, term))
+                        .withMaxBackoff(options.probeInterval()),
+                Controller.of(
+                        "resume",
+                        Concurrency.PER_KEY,
+                        term ->
+                                new ResumeReconciler(
+                                        contextOf(term), sessions, sightings, ticker, term)),
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
@@ -305,6 +336,14 @@ public final class MembersRuntime implements AutoCloseable {
                 GatewayCertificates.of(store, clock),
                 ClusterProfilePublisher.of(store, events, options, clock),
                 TokenRenewal.of(store, connections, events, clock));
+    }
+
+    /** Returns the controller that makes templates of the members' copies on request. */
+    public Controller<ResourceKey> takeOver(TemplateWriter writer) {
+        return Controller.of(
+                "take-over",
+                Concurrency.PER_KEY,
+                term -> new TakeOverReconciler(contextOf(term), sessions, writer));
     }
 
     /** Returns the port through which other modules read and write objects in member clusters. */

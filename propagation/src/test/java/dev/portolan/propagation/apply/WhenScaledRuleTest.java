@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -91,7 +92,8 @@ class WhenScaledRuleTest extends ApplyPlannerFixture {
     }
 
     private static WhenScaledRule whileUsing(String claim) {
-        return new WhenScaledRule(4, Set.of(key(ResourceType.VOLUME_CLAIMS, claim)));
+        return new WhenScaledRule(
+                4, Set.of(key(ResourceType.VOLUME_CLAIMS, claim)), ControlState.INITIAL);
     }
 
     private String written(Document manifest, Document live) {

@@ -8,6 +8,7 @@ import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
 
 import dev.portolan.model.net.Pem;
+import dev.portolan.model.volume.BackupProblem;
 import dev.portolan.model.volume.BackupProblem.Reason;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.S3Bucket;
@@ -50,6 +51,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -67,12 +69,19 @@ public final class S3ObjectStore implements ObjectStore {
     private final S3Bucket s3;
     private final String root;
     private final S3Client client;
+    private final BooleanSupplier isPaused;
     private final Supplier<Boolean> hasVersions = Suppliers.memoize(this::readVersioning);
 
     /**
      * @param idleTimeout the longest wait for a connection or for the next byte
      */
     public S3ObjectStore(BucketAccess access, Duration idleTimeout) {
+        this(access, idleTimeout, () -> false);
+    }
+
+    /** Creates a store that only lists and reads while {@code isPaused} is true. */
+    public S3ObjectStore(BucketAccess access, Duration idleTimeout, BooleanSupplier isPaused) {
+        this.isPaused = isPaused;
         s3 = access.s3();
         root = s3.prefix().isEmpty() ? "" : s3.prefix() + "/";
         var http =
@@ -211,13 +220,13 @@ public final class S3ObjectStore implements ObjectStore {
         PutObjectRequest.Builder request = putRequest(key, file);
         lockedUntil.ifPresent(
                 time -> request.objectLockMode(lockMode()).objectLockRetainUntilDate(time));
-        call("write", key, () -> client.putObject(request.build(), RequestBody.fromFile(file)));
+        change("write", key, () -> client.putObject(request.build(), RequestBody.fromFile(file)));
     }
 
     @Override
     public void putIfAbsent(String key, Path file) throws IOException {
         PutObjectRequest request = putRequest(key, file).ifNoneMatch("*").build();
-        call(
+        change(
                 "write",
                 key,
                 () -> unless(412, () -> client.putObject(request, RequestBody.fromFile(file))));
@@ -234,7 +243,7 @@ public final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void extendLock(Item item, Instant lockedUntil) throws IOException {
-        call(
+        change(
                 "lock",
                 item.key(),
                 () -> {
@@ -284,7 +293,7 @@ public final class S3ObjectStore implements ObjectStore {
                                 request.bucket(s3.bucket())
                                         .key(root + item.key())
                                         .versionId(Strings.emptyToNull(item.version())));
-        return call(
+        return change(
                         "delete",
                         item.key(),
                         () ->
@@ -304,6 +313,14 @@ public final class S3ObjectStore implements ObjectStore {
             }
             return Optional.empty();
         }
+    }
+
+    private <T> T change(String verb, String key, Supplier<T> request) throws BucketException {
+        if (isPaused.getAsBoolean()) {
+            throw new BucketException(
+                    BackupProblem.Reason.LocationNotReady, "the control cluster is paused");
+        }
+        return call(verb, key, request);
     }
 
     private <T> T call(String verb, String key, Supplier<T> request) throws BucketException {

@@ -9,6 +9,7 @@ import dev.portolan.controller.Informer;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
@@ -175,7 +176,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 byApplication.get(application.qualifiedName()).stream()
                         .filter(listed -> listed.backup().status().location().equals(location))
                         .toList();
-        try (ObjectStore bucket = new S3ObjectStore(usable.access(), IDLE_TIMEOUT)) {
+        try (ObjectStore bucket = new S3ObjectStore(usable.access(), IDLE_TIMEOUT, this::isStale)) {
             return ReconcileResult.write(
                     changes(
                             location,
@@ -206,11 +207,12 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         // one.
         List<Listed> known = byLocation.get(location.name());
         BackupLocation.Status status = location.status();
-        try (ObjectStore bucket = new S3ObjectStore(access, IDLE_TIMEOUT)) {
+        try (ObjectStore bucket = new S3ObjectStore(access, IDLE_TIMEOUT, this::isStale)) {
             OwnerMarker.check(
                     bucket,
                     access,
-                    Optional.of(control.federation()).filter(_ -> !location.spec().readOnly()),
+                    Optional.of(control.federation())
+                            .filter(_ -> !location.spec().readOnly() && !isStale()),
                     scratch,
                     now());
             status = status.withAccepted(location.identity(access));
@@ -222,6 +224,8 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                         .filter(condition ->
                                                 !condition.type().equals(CONTROL_BACKED_UP))
                                         .toList());
+            } else if (isStale()) {
+                delay = RETRY;
             } else if (status.accepted().equals(location.status().accepted())) {
                 // Otherwise the members get the location first, and that change starts the backup.
                 BackupSchedule schedule = location.spec().controlCluster().get();
@@ -423,6 +427,10 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         });
         unseen.forEach((key, listed) -> writes.add(Write.delete(key, listed.stored().revision())));
         return writes;
+    }
+
+    private boolean isStale() {
+        return ControlState.in(ports.store()).isStale();
     }
 
     private Instant now() {

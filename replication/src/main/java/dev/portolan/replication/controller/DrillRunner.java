@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
@@ -101,7 +102,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                     operations,
                     "NotFound",
                     "namespace " + key.namespace() + " has no ProtectedApplication " + key.name());
-        } else if (!drills.isEmpty()) {
+        } else if (!drills.isEmpty() && !ControlState.in(ports.store()).isPaused()) {
             advance(application.get(), drills);
         }
         return ReconcileResult.after(interval);

@@ -6,6 +6,7 @@ import com.google.common.collect.Comparators;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -93,6 +94,10 @@ final class ReplicationController implements Reconciler<ResourceKey> {
             states.remove(key);
             resting.remove(key);
             return ReconcileResult.DONE;
+        }
+        if (ControlState.in(ports.store()).isStale()) {
+            states.remove(key);
+            return ReconcileResult.after(interval);
         }
         Duration began = sinceStart();
         ProtectedApplication application =

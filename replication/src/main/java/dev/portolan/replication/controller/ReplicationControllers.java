@@ -106,6 +106,11 @@ public final class ReplicationControllers {
                         .withBatchDelay(step.dividedBy(4))
                         .withMaxBackoff(step),
                 Controller.of(
+                                "stale-protection",
+                                PER_KEY,
+                                term -> new StaleProtection(ports, step, term))
+                        .withMaxBackoff(step),
+                Controller.of(
                                 "drills",
                                 PER_KEY,
                                 term -> new DrillRunner(ports, readers.get(), step, term))

@@ -122,7 +122,19 @@ public final class RecoveryRecorder {
                                         .status()
                                         .failbackSuspended()
                                         .equals(Optional.of(member)))
-                .filter(member -> !view.isGrantedTo(member));
+
+                // A restored grant names an earlier primary until its epoch has caught up.
+                .filter(member ->
+                        !view.isGrantedTo(member)
+                                || view.grants()
+                                        .allMatch(grant ->
+                                                grant.isRestored()
+                                                        && grant.epoch()
+                                                                        .compareTo(
+                                                                                application
+                                                                                        .status()
+                                                                                        .epoch())
+                                                                < 0));
     }
 
     private static Optional<Recovery> startPlannedMove(RecoveryContext context) {

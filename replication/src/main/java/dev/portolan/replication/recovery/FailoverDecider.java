@@ -58,6 +58,14 @@ final class FailoverDecider {
         RecoveryContext context = state.context();
         String problem = state.grant().primary() + " is not ready";
         ReplicationPolicy.AutoFailover autoFailover = context.policy().autoFailover();
+        // Groups never part, so a failover that has begun goes on.
+        if (context.view().paused() && context.view().isGrantedTo(state.grant().primary())) {
+            return waiting(
+                    state,
+                    problem
+                            + ", and the control cluster is paused; resume it, or request a"
+                            + " failover");
+        }
         if (!autoFailover.enabled()) {
             return waiting(
                     state,

@@ -62,6 +62,10 @@ final class PlannedMoveDecider {
         return plannedMove(state)
                 .filter(move ->
                         move.operation().isPresent()
+                                || !state.view().paused()
+                                || state.view().application().status().recovery().isPresent())
+                .filter(move ->
+                        move.operation().isPresent()
                                 || hasBeenReadyFor(
                                         state.context(), move.target(), options.failbackDelay()))
                 .filter(move ->

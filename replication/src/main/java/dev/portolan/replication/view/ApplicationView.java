@@ -49,6 +49,7 @@ import java.util.stream.Stream;
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
  * @param copyChecks the checks of overridden copies, for the ready members that could take over
+ * @param paused whether the control cluster is paused, so that only requested moves begin
  * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
@@ -65,7 +66,8 @@ public record ApplicationView(
         Set<ClusterName> renumbered,
         Map<ClusterName, CopyCheck> copyChecks,
         PlacePermission hookPermission,
-        BackupView backups) {
+        BackupView backups,
+        boolean paused) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);

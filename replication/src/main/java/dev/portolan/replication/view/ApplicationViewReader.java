@@ -10,6 +10,7 @@ import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverrideResult;
@@ -252,7 +253,8 @@ public final class ApplicationViewReader {
                                 .orElse(Set.of()),
                         copyChecks,
                         hookPermission(application, placement),
-                        BackupView.read(store, policy, unfinished, groups));
+                        BackupView.read(store, policy, unfinished, groups),
+                        ControlState.in(store).isPaused());
         return new Result(view, surplus);
     }
 

@@ -62,7 +62,8 @@ class FailoverOrderTest {
                         Set.of(),
                         Map.of(),
                         PlacePermission.EVERYWHERE,
-                        BackupView.NONE);
+                        BackupView.NONE,
+                        /* paused= */ false);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

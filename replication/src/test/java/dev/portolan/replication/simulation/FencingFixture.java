@@ -149,6 +149,7 @@ final class FencingFixture {
                 Set.of(),
                 Map.of(),
                 PlacePermission.EVERYWHERE,
-                BackupView.NONE);
+                BackupView.NONE,
+                /* paused= */ false);
     }
 }

@@ -210,7 +210,8 @@ class ProtectionStatusBuilderTest {
                 Set.of(),
                 Map.of(),
                 PlacePermission.EVERYWHERE,
-                BackupView.NONE);
+                BackupView.NONE,
+                /* paused= */ false);
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {

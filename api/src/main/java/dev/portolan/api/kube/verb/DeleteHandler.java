@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -119,6 +120,10 @@ final class DeleteHandler {
         if (key.type().equals(ResourceType.NAMESPACES)
                 && PROTECTED_NAMESPACES.contains(key.name())) {
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
+        }
+        if (key.equals(ControlState.KEY)) {
+            throw ApiErrors.forbidden(
+                    key, "it may not be deleted; to end a pause, run `portolan resume`");
         }
         // Attempt 0 reads this node's local copy, which may be stale. Skip it for a dry run, which
         // makes no write that would detect this, and for preconditions, which could fail wrongly.

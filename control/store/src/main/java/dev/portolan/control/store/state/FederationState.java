@@ -118,7 +118,8 @@ public final class FederationState implements StoreState {
      */
     public StateTransition apply(StoreCommand command) {
         return switch (command) {
-            case StoreCommand.Transact transact -> TransactionHandler.apply(this, transact);
+            case StoreCommand.Transact transact ->
+                    RestoredState.distrustGrantsIfStale(TransactionHandler.apply(this, transact));
             case StoreCommand.CommitPlan plan -> PlanCommandHandler.apply(this, plan.commit());
             case StoreCommand.RaiseEpoch raise -> EpochCommandHandler.apply(this, raise);
             case StoreCommand.AcquireLease acquire -> LeaseCommandHandler.apply(this, acquire);

@@ -1,18 +1,25 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.collection.PersistentSortedMap;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -24,6 +31,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member
  *       cluster never accepts a lower revision over a higher one.
+ *   <li><b>The {@link ControlState}</b> is stale, so the control cluster starts paused.
  *   <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code
  *       EXPIRED}.
  *   <li><b>The term</b> jumps past any leader elected since, so member clusters reject those
@@ -77,7 +85,7 @@ public final class RestoredState {
                         .map(grant -> VolumeGroup.leaseKey(grant.group()))
                         .collect(Collectors.toSet());
         List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>(backup.size());
-        for (StoredObject object : backup.objects().values()) {
+        for (StoredObject object : pausedObjects(backup).values()) {
             if (!volumeLeases.contains(object.key())) {
                 objects.add(Map.entry(object.key(), advance(object, revisionJump)));
             }
@@ -115,6 +123,57 @@ public final class RestoredState {
                 state.leases(),
                 state.sessions().withoutResults(0),
                 state.config());
+    }
+
+    /** A state without the system namespace has no federation's identity, and so no copies. */
+    private static PersistentSortedMap<ResourceKey, StoredObject> pausedObjects(
+            FederationState backup) {
+        Optional<StoredObject> system =
+                backup.get(ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()));
+        if (system.isEmpty()) {
+            return backup.objects();
+        }
+        Optional<StoredObject> stored = backup.get(ControlState.KEY);
+        Document paused =
+                ControlState.of(stored)
+                        .asStale(ControlState.Cause.Restored, backup.revision().value())
+                        .toDocument(
+                                stored, system.get().content().createdAt().orElse(Instant.EPOCH));
+        Revision created = stored.map(StoredObject::created).orElse(backup.revision());
+        return backup.objects()
+                .put(
+                        ControlState.KEY,
+                        new StoredObject(ControlState.KEY, created, backup.revision(), paused));
+    }
+
+    /**
+     * Treats the volume grants as {@link #from} does, if a transaction has marked the state as
+     * stale.
+     */
+    static StateTransition distrustGrantsIfStale(StateTransition transition) {
+        if (transition.events().stream().noneMatch(RestoredState::marksStale)) {
+            return transition;
+        }
+        FederationState next = transition.next();
+        List<WatchEvent> events = new ArrayList<>(transition.events());
+        for (Grant grant : transition.next().grants().values()) {
+            next = next.with(grant.restored());
+            Optional<StoredObject> lease = next.get(VolumeGroup.leaseKey(grant.group()));
+            if (lease.isPresent()) {
+                FederationState.Change removal = next.remove(lease.get());
+                next = removal.next();
+                events.add(removal.event());
+            }
+        }
+        return new StateTransition(next, transition.result(), events);
+    }
+
+    private static boolean marksStale(WatchEvent event) {
+        return event.object().key().equals(ControlState.KEY)
+                && event.object().content().has("status", "stale")
+                && event.previous()
+                        .filter(before -> before.content().has("status", "stale"))
+                        .isEmpty();
     }
 
     private static StoredObject advance(StoredObject object, long jump) {

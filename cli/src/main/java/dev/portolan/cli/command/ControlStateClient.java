@@ -1,0 +1,68 @@
+package dev.portolan.cli.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ConditionPoller;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.model.control.ControlState;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Edits the {@link ControlState}, and waits for the leader's answer. */
+record ControlStateClient(ControlClient control) {
+    private static final String COLLECTION =
+            ControlClient.path(ControlState.KEY.type(), Namespace.NONE, "");
+    private static final String PATH = COLLECTION + "/" + ControlState.KEY.name();
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    ControlState read() {
+        return control.find(PATH).map(ControlState::read).orElse(ControlState.INITIAL);
+    }
+
+    /** Describes a pause; empty if there is none, or the user may not know. */
+    Optional<String> describePause() {
+        ControlClient.Answer answer = control.send("GET", PATH, "", "");
+        return answer.status() == 403 || answer.status() == 404
+                ? Optional.empty()
+                : ControlState.read(ControlClient.require(answer, "GET " + PATH).body())
+                        .cause()
+                        .map(cause -> cause.describe() + "; see `portolan resume --dry-run`");
+    }
+
+    void request(Map<String, Object> spec) {
+        ObjectNode object =
+                ObjectSkeleton.of(
+                        ResourceType.PORTOLAN_GROUP + "/v1alpha1",
+                        ControlState.KIND,
+                        ControlState.KEY);
+        object.set("spec", Json.tree(spec));
+        ControlClient.require(
+                control.upsert("PATCH", COLLECTION, Document.wrap(object), ""),
+                "edit " + ControlState.KEY);
+    }
+
+    /** Takes copies over, and returns the reason for each that was left out. */
+    Map<String, String> takeOver(List<String> objects) throws InterruptedException {
+        request(Map.of("takeOver", objects));
+        return await(state -> state.spec().takeOver().isEmpty()).status().notTakenOver();
+    }
+
+    ControlState await(Predicate<ControlState> isAnswer) throws InterruptedException {
+        return new ConditionPoller(Duration.ofMillis(250))
+                .await(TIMEOUT, () -> Optional.of(read()).filter(isAnswer))
+                .orElseThrow(() ->
+                        new ClientException(
+                                "the leader has not answered; see `kubectl get controlstate"
+                                    + " federation -o yaml`"));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.model.control.ControlState;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** {@code portolan take-over}: makes templates of the members' copies. */
+@Command(
+        name = "take-over",
+        description =
+                "Makes templates of the members' copies that are newer than a restored backup, or"
+                    + " unknown to it.")
+public final class TakeOverCommand implements Callable<Integer> {
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
+    @Mixin private ControlAccessOptions server;
+
+    @Parameters(
+            paramLabel = "OBJECT",
+            description =
+                    "An object as `resume --dry-run` lists it, such as 'deployments.apps shop/web'"
+                        + " (default: all).")
+    private List<String> objects = new ArrayList<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (var control = new ControlClient(server.kubeconfig())) {
+            change.begin("run `portolan resume --dry-run`");
+            Map<String, String> refusals =
+                    new ControlStateClient(control)
+                            .takeOver(objects.isEmpty() ? List.of(ControlState.ALL) : objects);
+            var text =
+                    new StringBuilder(
+                            refusals.isEmpty() ? "taken over\n" : "taken over, except:\n");
+            refusals.forEach(
+                    (object, reason) -> text.append("  %s: %s\n".formatted(object, reason)));
+            output.print(Map.of("notTakenOver", refusals), text.toString());
+            return refusals.isEmpty() ? 0 : 1;
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package dev.portolan.model.control;
+
+import com.google.common.collect.ImmutableSortedMap;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.SystemObjects;
+import dev.portolan.model.resource.Write;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The one object that says whether the control cluster may change its members. An administrator can
+ * pause it. It is also paused while it is <em>stale</em>: its state may be older than what the
+ * members run.
+ */
+@RecordBuilder
+public record ControlState(Spec spec, Status status) implements ControlStateBuilder.With {
+    public static final String KIND = "ControlState";
+    public static final ResourceKey KEY = ResourceKey.of(ResourceType.CONTROL_STATES, "federation");
+
+    /** The entry of {@link Spec#takeOver} that selects every newer or unknown copy. */
+    public static final String ALL = "*";
+
+    /** The state while the object does not exist. */
+    public static final ControlState INITIAL =
+            new ControlState(Spec.RUNNING, Document.empty().read(Status.class));
+
+    /**
+     * The administrator's requests.
+     *
+     * @param paused false in a stale control cluster asks it to resume; a refusal sets it again
+     * @param overrule the members whose blockers do not count in that request
+     * @param takeOver the copies to make templates of, as {@link ResourceKey#toString} prints them;
+     *     emptied when done
+     */
+    @RecordBuilder
+    public record Spec(boolean paused, List<ClusterName> overrule, List<String> takeOver)
+            implements ControlStateSpecBuilder.With {
+        public static final Spec RUNNING = new Spec(false, List.of(), List.of());
+
+        public Spec {
+            overrule = List.copyOf(overrule);
+            takeOver = List.copyOf(takeOver);
+        }
+    }
+
+    /**
+     * The leader's findings.
+     *
+     * @param termOffset added to the Raft term in every write to a member
+     * @param resumeTerm the term, with that offset, in which the control cluster last ceased to be
+     *     stale
+     * @param leaders the latest leaders since then, oldest first
+     * @param notTakenOver the reason for each copy that the last take-over left out
+     */
+    @RecordBuilder
+    public record Status(
+            Optional<Stale> stale,
+            Optional<Preview> preview,
+            long termOffset,
+            long resumeTerm,
+            List<Leader> leaders,
+            Map<String, String> notTakenOver)
+            implements ControlStateStatusBuilder.With {
+        public Status {
+            leaders = List.copyOf(leaders);
+            notTakenOver = ImmutableSortedMap.copyOf(notTakenOver);
+        }
+    }
+
+    /**
+     * @param knownRevision the revision above which a copy is newer than this state
+     */
+    public record Stale(Cause cause, long knownRevision) {}
+
+    /** The reason for a pause. */
+    public enum Cause {
+        Requested("an administrator has asked for it"),
+        Restored("it was restored from a backup or snapshot"),
+        Overtaken(
+                "a member knows a later state, so its disks were rolled back or another control"
+                    + " cluster has taken over");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+
+        public String describe() {
+            return "the control cluster is paused, because " + text;
+        }
+    }
+
+    /** One leader, with the latest revision that it has announced to the members. */
+    public record Leader(String id, long term, long revision) {}
+
+    /**
+     * The effects of a resume, and what prevents it.
+     *
+     * @param omitted the number of changes that are not listed
+     */
+    public record Preview(List<Blocker> blockers, List<Change> changes, int omitted) {
+        public Preview {
+            blockers = List.copyOf(blockers);
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /** One effect of a resume on a copy. */
+    public record Change(Action action, String object, ClusterName member) {}
+
+    /** The kinds of change, the most disruptive first. */
+    public enum Action {
+        Delete,
+        RollBack,
+        Update,
+        Create,
+        LeaveAlone
+    }
+
+    /**
+     * A member's reason against a resume.
+     *
+     * @param application the ProtectedApplication that it concerns, or an empty string
+     */
+    public record Blocker(ClusterName member, Reason reason, String application) {
+        /** The kinds of blocker. */
+        public enum Reason {
+            OtherLeader,
+            LeaseNotExpired,
+            Silent,
+            UnknownApplication,
+            PrimaryNotPlaced
+        }
+
+        public String describe() {
+            return member
+                    + switch (reason) {
+                        case OtherLeader -> " sees the live leader of another control cluster";
+                        case LeaseNotExpired -> " has a leader's lease that has not expired yet";
+                        case Silent -> " does not answer";
+                        case UnknownApplication ->
+                                " is the primary of %s; apply that ProtectedApplication again"
+                                        .formatted(application);
+                        case PrimaryNotPlaced ->
+                                " is the primary of %s, whose workload is not placed there"
+                                        .formatted(application);
+                    };
+        }
+    }
+
+    /**
+     * @throws DocumentException if a field is invalid
+     */
+    public static ControlState read(Document object) {
+        if (!object.name().equals(KEY.name())) {
+            throw new DocumentException("metadata.name", "must be " + KEY.name());
+        }
+        return new ControlState(
+                object.has("spec") ? object.read(Spec.class, "spec") : Spec.RUNNING,
+                object.has("status") ? object.read(Status.class, "status") : INITIAL.status);
+    }
+
+    public static ControlState of(Optional<StoredObject> stored) {
+        return stored.map(object ->
+                        object.content().decodeCached(ControlState.class, ControlState::read))
+                .orElse(INITIAL);
+    }
+
+    /** Reads this node's copy. */
+    public static ControlState in(ResourceStore store) {
+        return of(store.get(KEY, ReadConsistency.LOCAL));
+    }
+
+    public boolean isStale() {
+        return status.stale().isPresent();
+    }
+
+    public boolean isPaused() {
+        return spec.paused() || isStale();
+    }
+
+    /** Returns the reason for the pause; empty if there is none. */
+    public Optional<Cause> cause() {
+        return status.stale()
+                .map(Stale::cause)
+                .or(() -> Optional.of(Cause.Requested).filter(_ -> spec.paused()));
+    }
+
+    /** Returns the term that fences a leader's writes to members. */
+    public Term memberTerm(Term raftTerm) {
+        return new Term(raftTerm.value() + status.termOffset());
+    }
+
+    /**
+     * Returns the stale state, without earlier requests. One that was stale has learned nothing
+     * since.
+     */
+    public ControlState asStale(Cause cause, long knownRevision) {
+        var stale =
+                new Stale(cause, status.stale().map(Stale::knownRevision).orElse(knownRevision));
+        return new ControlState(
+                Spec.RUNNING.withPaused(true),
+                status.withStale(Optional.of(stale)).withPreview(Optional.empty()));
+    }
+
+    /** Returns the object with this content, and the metadata of the stored one. */
+    public Document toDocument(Optional<StoredObject> stored, Instant now) {
+        return stored.map(StoredObject::content)
+                .orElseGet(() ->
+                        SystemObjects.create(
+                                ResourceType.PORTOLAN_GROUP + "/v1alpha1", KIND, KEY, now))
+                .edit(root ->
+                        root.setAll(
+                                Json.tree(ImmutableSortedMap.of("spec", spec, "status", status))));
+    }
+
+    /** Returns the write that replaces the object, unless it has changed since it was read. */
+    public Write replacing(Optional<StoredObject> stored, Instant now) {
+        return Write.createOrUpdate(KEY, toDocument(stored, now), stored);
+    }
+}

@@ -1,0 +1,158 @@
+package dev.portolan.propagation.pause;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.ControlState;
+import dev.portolan.model.patch.JsonMergePatch;
+import dev.portolan.model.patch.PatchResult;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.propagation.apply.StorageClassMap;
+import dev.portolan.propagation.apply.TemplateSanitizer;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Turns a member's copy back into a template. Pure. */
+public final class CopyTemplate {
+    private CopyTemplate() {}
+
+    /** Returns true if a copy was made from a revision that a stale state lacks. */
+    static boolean isNewer(Document copy, ControlState control) {
+        return control.status()
+                .stale()
+                .flatMap(stale ->
+                        ManagedMetadata.revision(copy)
+                                .filter(revision -> revision.value() > stale.knownRevision()))
+                .isPresent();
+    }
+
+    /**
+     * Returns the reason why no copy may become this template. A member can forge a copy, so none
+     * may act on the control cluster.
+     */
+    public static Optional<String> reasonToRefuse(ResourceKey key) {
+        if (JobOutcome.appliesTo(key.type())) {
+            return Optional.of("would run again");
+        }
+        String group = key.type().group();
+        boolean actsHere =
+                key.namespace().isNone()
+                        || key.namespace().equals(Namespace.SYSTEM)
+                        || key.namespace().name().equals("kube-federation-system")
+                        || group.equals(ResourceType.ROLES.group())
+                        || group.equals(ResourceType.PORTOLAN_GROUP)
+                        || group.endsWith(".kubefed.io");
+        return Optional.of(
+                        "could grant rights or act beyond its namespace; apply its manifest again")
+                .filter(_ -> actsHere);
+    }
+
+    /**
+     * Returns the fields that Portolan has applied, without those that it adds for a member. The
+     * replica count is still the member's.
+     *
+     * @param copy the live object, with its {@code managedFields}
+     * @param template the older template, from which the fields come that no copy shows
+     */
+    public static Document of(Document copy, MemberCluster member, Optional<Document> template) {
+        JsonNode fields =
+                copy.items("metadata", "managedFields").stream()
+                        .filter(entry ->
+                                entry.path("manager").asText().equals(ManagedMetadata.FIELD_MANAGER)
+                                        && entry.path("operation").asText().equals("Apply")
+                                        && !entry.has("subresource"))
+                        .findAny()
+                        .map(entry -> entry.path("fieldsV1"))
+                        .orElse(MissingNode.getInstance());
+        ObjectNode release = Json.object(copy.apiVersion(), copy.kind());
+        release.withObject("/metadata")
+                .put("name", copy.name())
+                .put("namespace", copy.namespace().name());
+        ManagedMetadata.putRemoval(copy, release);
+        if (!(JsonMergePatch.apply(owned(copy.mutableCopy(), fields), release)
+                instanceof PatchResult.Patched(ObjectNode root))) {
+            throw new DocumentException("spec", "is too large for a template");
+        }
+        if (root.at("/spec/template/spec/initContainers") instanceof ArrayNode containers) {
+            containers.removeIf(
+                    container -> container.path("name").asText().equals(GateContainer.NAME));
+        }
+        Map<String, String> classes = new HashMap<>();
+        new TreeMap<>(member.spec().storageClasses())
+                .forEach((name, local) -> classes.putIfAbsent(local, name));
+        Document content =
+                new StorageClassMap(classes)
+                        .applyTo(TemplateSanitizer.sanitize(Document.wrap(root)));
+        return template.map(old -> content.edit(edited -> inherit(old, edited))).orElse(content);
+    }
+
+    /**
+     * Returns the part of a value that a {@code fieldsV1} set names. An empty set stands for the
+     * whole value.
+     */
+    private static JsonNode owned(JsonNode value, JsonNode fields) {
+        if (fields.isEmpty()) {
+            return value;
+        }
+        if (value instanceof ObjectNode object) {
+            object.properties().removeIf(field -> !fields.has("f:" + field.getKey()));
+            object.forEachEntry((name, child) -> owned(child, fields.path("f:" + name)));
+        } else if (value instanceof ArrayNode list) {
+            list.removeIf(item ->
+                    fields.propertyStream()
+                            .filter(entry -> selects(entry.getKey(), item))
+                            .findAny()
+                            .map(entry -> owned(item, entry.getValue()))
+                            .isEmpty());
+        }
+        return value;
+    }
+
+    private static boolean selects(String element, JsonNode item) {
+        return element.startsWith("k:")
+                ? Document.parse(element.substring(2))
+                        .node()
+                        .propertyStream()
+                        .allMatch(key ->
+                                !item.has(key.getKey())
+                                        || item.get(key.getKey()).equals(key.getValue()))
+                : element.equals("v:" + item);
+    }
+
+    /**
+     * Keeps the template's identity and controls, and the fields that are immutable or differ by
+     * member.
+     */
+    private static void inherit(Document template, ObjectNode root) {
+        ObjectNode old = template.mutableCopy();
+        root.withObject("/metadata")
+                .setAll(old.withObject("/metadata").retain("uid", "ownerReferences", "finalizers"));
+        Map<String, String> propagated = TemplateSanitizer.sanitize(template).annotations();
+        new TreeMap<>(
+                        Maps.filterKeys(
+                                template.annotations(), name -> !propagated.containsKey(name)))
+                .forEach(root.withObject("/metadata/annotations")::put);
+        if (root.get("spec") instanceof ObjectNode spec
+                && Set.of("StatefulSet", "PersistentVolumeClaim").contains(template.kind())) {
+            List<String> kept = List.of("ordinals", "volumeClaimTemplates", "storageClassName");
+            spec.remove(kept).setAll(old.withObject("/spec").retain(kept));
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package dev.portolan.propagation.pause;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.ControlState;
+import dev.portolan.model.control.ControlState.Leader;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.propagation.observe.LeaderContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Renews the {@link LeaderLease} in each member, and pauses the control cluster if a lease shows
+ * that it is stale.
+ */
+public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderLeaseRenewer.class);
+
+    private final LeaderContext leader;
+    private final MemberPort members;
+    private final PauseGate gate;
+    private final LeaseSightings sightings;
+    private final Term term;
+    private final String id;
+
+    /** The gate's count at the last recorded announcement. Guarded by this. */
+    private long announcedChanges = -1;
+
+    public LeaderLeaseRenewer(
+            LeaderContext leader,
+            MemberPort members,
+            PauseGate gate,
+            LeaseSightings sightings,
+            Term term) {
+        this.leader = leader;
+        this.members = members;
+        this.gate = gate;
+        this.sightings = sightings;
+        this.term = term;
+        id = term.value() + "@" + leader.clock().instant();
+    }
+
+    /**
+     * Checks a member's lease before a connection's first write. Returns false if that must be
+     * repeated.
+     */
+    public static boolean tryCheck(LeaderContext leader, MemberConnection connection) {
+        try {
+            return pauseIfOvertaken(
+                    leader,
+                    connection.member(),
+                    connection.get(leader.federation().leaderLease()).map(LeaderLease::new));
+        } catch (StoreException e) {
+            LOG.warn("event=pause-not-stored member={} reason={}", connection.member(), e.reason());
+            return false;
+        }
+    }
+
+    /**
+     * Returns false after a conflict. That is how a deposed leader, whose copy lacks its successor,
+     * pauses nothing.
+     */
+    private static boolean pauseIfOvertaken(
+            LeaderContext leader, ClusterName member, Optional<LeaderLease> lease) {
+        Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
+        ControlState control = ControlState.of(stored);
+        if (control.isStale()
+                || lease.isEmpty()
+                || uidOf(member, leader)
+                        .filter(uid -> lease.get().overtakes(control.status(), uid))
+                        .isEmpty()) {
+            return true;
+        }
+        long known =
+                control.status().leaders().stream().mapToLong(Leader::revision).max().orElse(0);
+        Write pause =
+                control.asStale(ControlState.Cause.Overtaken, known)
+                        .replacing(stored, leader.clock().instant());
+        boolean isWritten = leader.store().write(pause) instanceof WriteOutcome.Written;
+        if (isWritten) {
+            LOG.warn(
+                    "event=control-overtaken member={} leader={}",
+                    member,
+                    lease.get().leader().id());
+        }
+        return isWritten;
+    }
+
+    private static Optional<String> uidOf(ClusterName member, LeaderContext leader) {
+        return leader.store()
+                .get(MemberCluster.key(member), ReadConsistency.LOCAL)
+                .map(object -> object.content().uid());
+    }
+
+    @Override
+    public List<ResourceStore.Subscription> subscribe(Consumer<ClusterName> enqueue) {
+        return List.of(
+                leader.views()
+                        .subscribe(change -> {
+                            if (change.changes(view -> List.of(view.isReady(), view.observed()))) {
+                                enqueue.accept(change.member());
+                            }
+                        }),
+                leader.feed()
+                        .subscribe(change -> {
+                            if (change.isFirst()
+                                    || change.changes(
+                                            snapshot -> snapshot.intents().control().isStale())) {
+                                change.after().members().keySet().forEach(enqueue);
+                            }
+                        }));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ClusterName member) {
+        Optional<String> uid = uidOf(member, leader);
+        if (uid.isEmpty()) {
+            sightings.forget(member);
+            return ReconcileResult.DONE;
+        }
+        try {
+            if (!tryRenew(member, uid.get())) {
+                return ReconcileResult.RETRY;
+            }
+        } catch (MemberException e) {
+            sightings.forget(member);
+            if (e.reason() == MemberException.Reason.REFUSED) {
+                leader.recordOnMember(
+                        member,
+                        EventSink.Severity.Warning,
+                        "LeaderLeaseRefused",
+                        String.valueOf(e.getMessage()));
+            }
+            LOG.debug("event=leader-lease-failed member={} reason=\"{}\"", member, e.getMessage());
+        }
+        return ReconcileResult.after(
+                ControlState.in(leader.store()).isStale()
+                        ? leader.options().probeInterval()
+                        : leader.options().heartbeatTimeout().dividedBy(3));
+    }
+
+    private boolean tryRenew(ClusterName member, String uid) {
+        ResourceKey key = leader.federation().leaderLease();
+        Optional<LeaderLease> lease = members.get(member, key).map(LeaderLease::new);
+        if (!pauseIfOvertaken(leader, member, lease)) {
+            return false;
+        }
+        if (ControlState.in(leader.store()).isStale()) {
+            sightings.record(member, lease);
+            return true;
+        }
+        sightings.forget(member);
+        Optional<Leader> announcement = recordAnnouncement();
+        announcement.ifPresent(self ->
+                members.apply(
+                        member,
+                        LeaderLease.of(
+                                        key,
+                                        self,
+                                        uid,
+                                        leader.options().heartbeatTimeout(),
+                                        leader.clock().instant())
+                                .object(),
+                        term));
+        return announcement.isPresent();
+    }
+
+    /**
+     * Returns what the log allows this leader to announce; empty after a conflict. It advances only
+     * if a member was changed, so an idle log stays idle.
+     */
+    private synchronized Optional<Leader> recordAnnouncement() {
+        Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
+        ControlState control = ControlState.of(stored);
+        List<Leader> leaders = new ArrayList<>(control.status().leaders());
+        Optional<Leader> recorded =
+                leaders.stream().filter(entry -> entry.id().equals(id)).findAny();
+        long changes = gate.changes();
+        if (recorded.isPresent() && changes == announcedChanges) {
+            return recorded;
+        }
+        var self =
+                new Leader(id, control.memberTerm(term).value(), leader.store().revision().value());
+        recorded.ifPresent(leaders::remove);
+        leaders.add(self);
+        leaders.sort(Comparator.comparingLong(Leader::term));
+        if (leaders.size() > LeaderLease.MAX_LEADERS) {
+            leaders.removeFirst();
+        }
+        Write write =
+                control.withStatus(control.status().withLeaders(leaders))
+                        .replacing(stored, leader.clock().instant());
+        if (!(leader.store().write(write) instanceof WriteOutcome.Written)) {
+            return Optional.empty();
+        }
+        announcedChanges = changes;
+        return Optional.of(self);
+    }
+}

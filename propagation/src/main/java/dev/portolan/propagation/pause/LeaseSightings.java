@@ -1,0 +1,69 @@
+package dev.portolan.propagation.pause;
+
+import com.google.common.base.Ticker;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.ControlState.Blocker;
+import dev.portolan.model.resource.Document;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * The leader leases that a stale control cluster has read. As in Kubernetes' leader election, a
+ * lease has expired once it was seen unchanged for its duration, so no clocks need to agree.
+ * Thread-safe.
+ */
+public final class LeaseSightings {
+    private record Sighting(
+            Optional<LeaderLease> lease, long firstNanos, long lastNanos, boolean wasRenewed) {}
+
+    private final Map<ClusterName, Sighting> byMember = new ConcurrentHashMap<>();
+    private final Ticker ticker;
+    private final Duration maxAge;
+
+    /**
+     * @param maxAge the time without a read after which a member counts as silent
+     */
+    public LeaseSightings(Ticker ticker, Duration maxAge) {
+        this.ticker = ticker;
+        this.maxAge = maxAge;
+    }
+
+    void record(ClusterName member, Optional<LeaderLease> lease) {
+        long now = ticker.read();
+        byMember.compute(
+                member,
+                (_, last) ->
+                        last != null && last.lease().equals(lease)
+                                ? new Sighting(lease, last.firstNanos(), now, last.wasRenewed())
+                                : new Sighting(lease, now, now, last != null));
+    }
+
+    void forget(ClusterName member) {
+        byMember.remove(member);
+    }
+
+    /** Returns empty if the member answers, and has no live leader. */
+    Optional<Blocker.Reason> objectionOf(ClusterName member) {
+        Sighting seen = byMember.get(member);
+        if (seen == null || ticker.read() - seen.lastNanos() > maxAge.toNanos()) {
+            return Optional.of(Blocker.Reason.Silent);
+        }
+        return seen.lease()
+                .filter(lease -> seen.lastNanos() - seen.firstNanos() < lease.duration().toNanos())
+                .map(_ ->
+                        seen.wasRenewed()
+                                ? Blocker.Reason.OtherLeader
+                                : Blocker.Reason.LeaseNotExpired);
+    }
+
+    Stream<Document> leases() {
+        return byMember.values().stream()
+                .flatMap(seen -> seen.lease().stream())
+                .map(LeaderLease::object);
+    }
+}

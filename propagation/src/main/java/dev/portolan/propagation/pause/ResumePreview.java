@@ -1,0 +1,119 @@
+package dev.portolan.propagation.pause;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.control.ControlState;
+import dev.portolan.model.control.ControlState.Action;
+import dev.portolan.model.control.ControlState.Change;
+import dev.portolan.model.policy.CopyAdmission;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.propagation.apply.ApplyContext;
+import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.CopyPlan;
+import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.PropagationControls;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plans every copy as if the pause had ended, and writes nothing. It shows the first step of each,
+ * such as the start of a move.
+ */
+final class ResumePreview {
+    /** Bounds each list in the status. */
+    static final int MAX_LISTED = 500;
+
+    private ResumePreview() {}
+
+    static ControlState.Preview of(
+            LeaderContext leader,
+            FederationSnapshot snapshot,
+            List<ControlState.Blocker> blockers) {
+        PropagationControls controls =
+                snapshot.controls()
+                        .withSuspendedMembers(
+                                Maps.filterValues(
+                                                snapshot.members(),
+                                                member -> member.cluster().spec().suspend())
+                                        .keySet());
+        List<Change> changes = new ArrayList<>();
+        snapshot.members()
+                .forEach((name, member) -> {
+                    MemberView view = leader.views().view(name);
+                    if (!view.observed()) {
+                        return;
+                    }
+                    var context =
+                            new ApplyContext(
+                                    member.cluster(),
+                                    snapshot.intents(),
+                                    Map.of(),
+                                    view.managedObjects(),
+                                    leader.views().replicaCounts(),
+                                    view.facts(),
+                                    member.adoption(),
+                                    controls);
+                    var planner =
+                            new ApplyStateMachine(
+                                    leader.federation(), leader.options(), CopyAdmission.NONE);
+                    for (ResourceKey key :
+                            Sets.union(
+                                    snapshot.intents().byMember().get(name),
+                                    view.managedObjects().keySet())) {
+                        CopyPlan plan =
+                                planner.plan(
+                                                key,
+                                                CopyState.EMPTY,
+                                                context,
+                                                Set.of(),
+                                                leader.clock().instant())
+                                        .plan();
+                        actionOf(key, plan, context)
+                                .ifPresent(action ->
+                                        changes.add(new Change(action, key.toString(), name)));
+                    }
+                });
+        changes.sort(Comparator.comparing(Change::action).thenComparing(Change::object));
+        int listed = Math.min(changes.size(), MAX_LISTED);
+        return new ControlState.Preview(
+                blockers.stream().limit(MAX_LISTED).toList(),
+                changes.subList(0, listed),
+                changes.size() - listed);
+    }
+
+    private static Optional<Action> actionOf(ResourceKey key, CopyPlan plan, ApplyContext context) {
+        Document copy = context.liveObjects().get(key);
+        if (copy == null) {
+            return Optional.of(Action.Create).filter(_ -> plan.writes());
+        }
+        if (copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
+            return Optional.empty();
+        }
+        if (plan.deletes()) {
+            return Optional.of(Action.Delete);
+        }
+        if (plan.writes()) {
+            return Optional.of(
+                    CopyTemplate.isNewer(copy, context.desiredState().control())
+                            ? Action.RollBack
+                            : Action.Update);
+        }
+        return Optional.of(Action.LeaveAlone)
+                .filter(_ ->
+                        !ManagedMetadata.isShared(key)
+                                && !context.desiredState()
+                                        .membersOf(key)
+                                        .contains(context.member()));
+    }
+}

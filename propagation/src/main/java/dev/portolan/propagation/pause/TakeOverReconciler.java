@@ -1,0 +1,238 @@
+package dev.portolan.propagation.pause;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
+
+import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.ControlState;
+import dev.portolan.model.control.TemplateWriter;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.StatefulSetOrdinals;
+import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Makes templates of the copies that {@link ControlState.Spec#takeOver} selects: those without a
+ * template, and those that are newer than a stale state. It needs no pause, and changes nothing in
+ * a member.
+ */
+public record TakeOverReconciler(LeaderContext leader, MemberPort members, TemplateWriter writer)
+        implements Reconciler<ResourceKey> {
+    @Override
+    public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        return List.of(
+                leader.feed()
+                        .subscribe(change -> {
+                            if (change.changes(
+                                    snapshot -> snapshot.intents().control().spec().takeOver())) {
+                                enqueue.accept(ControlState.KEY);
+                            }
+                        }));
+    }
+
+    @Override
+    public ReconcileResult reconcile(ResourceKey key) {
+        return leader.withSnapshot(this::takeOverRequested);
+    }
+
+    private ReconcileResult takeOverRequested(FederationSnapshot snapshot) {
+        List<String> requested = ControlState.in(leader.store()).spec().takeOver();
+        if (requested.isEmpty()) {
+            return ReconcileResult.DONE;
+        }
+        List<MemberView> views =
+                snapshot.members().keySet().stream().map(leader.views()::view).toList();
+        // A count of replicas needs the copies of all members that answer.
+        if (views.stream()
+                .anyMatch(view -> !view.observed() && view.health().ready().orElse(true))) {
+            return ReconcileResult.after(leader.options().probeInterval());
+        }
+        Set<String> names = Set.copyOf(requested);
+        TreeMap<String, String> refusals =
+                new TreeMap<>(Maps.toMap(names, _ -> "has no copy in a member that answers"));
+        refusals.remove(ControlState.ALL);
+        // Claims and configuration sort before the workloads that need them.
+        for (ResourceKey key :
+                views.stream()
+                        .flatMap(view -> view.managedObjects().keySet().stream())
+                        .distinct()
+                        .sorted()
+                        .toList()) {
+            if (names.contains(ControlState.ALL) || names.contains(key.toString())) {
+                refusals.remove(key.toString());
+                takeOver(key, views, snapshot)
+                        .filter(_ -> refusals.size() < ResumePreview.MAX_LISTED)
+                        .ifPresent(reason ->
+                                refusals.put(key.toString(), MessageText.abbreviate(reason)));
+            }
+        }
+        Optional<StoredObject> stored = find(ControlState.KEY);
+        ControlState control = ControlState.of(stored);
+        List<String> later =
+                control.spec().takeOver().stream().filter(name -> !names.contains(name)).toList();
+        // A resume in the same request would come before the scheduler has seen the templates.
+        var done =
+                new ControlState(
+                        control.spec().withTakeOver(later).withPaused(control.isPaused()),
+                        control.status().withNotTakenOver(refusals).withPreview(Optional.empty()));
+        return ReconcileResult.write(List.of(done.replacing(stored, leader.clock().instant())));
+    }
+
+    /** Returns the reason if an object should be taken over, and cannot be. */
+    private Optional<String> takeOver(
+            ResourceKey key, List<MemberView> views, FederationSnapshot snapshot) {
+        Map<ClusterName, Document> copies = new TreeMap<>();
+        views.forEach(view ->
+                Optional.ofNullable(view.managedObjects().get(key))
+                        .filter(copy ->
+                                !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
+                                        && !ObjectFields.isTerminating(copy))
+                        .ifPresent(copy -> copies.put(view.member(), copy)));
+        boolean isNew = find(key).isEmpty();
+        Map<ClusterName, Document> newer =
+                Maps.filterValues(
+                        copies,
+                        copy -> isNew || CopyTemplate.isNewer(copy, snapshot.intents().control()));
+        if (newer.isEmpty() || ManagedMetadata.isShared(key)) {
+            return Optional.empty();
+        }
+        Optional<ClusterName> source =
+                Maps.filterValues(
+                                newer,
+                                copy ->
+                                        !ManagedMetadata.isOverridden(copy)
+                                                || (isNew && copies.size() == 1))
+                        .entrySet()
+                        .stream()
+                        .max(
+                                Comparator.comparing(copy ->
+                                        ManagedMetadata.revision(copy.getValue())
+                                                .orElse(Revision.ZERO)))
+                        .map(Map.Entry::getKey);
+        if (source.isEmpty()) {
+            return Optional.of(
+                    "has only copies that overrides have changed; apply its manifest again");
+        }
+        try {
+            return CopyTemplate.reasonToRefuse(key)
+                    .or(() -> write(key, source.get(), copies.values(), snapshot));
+        } catch (MemberException | DocumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<String> write(
+            ResourceKey key,
+            ClusterName source,
+            Collection<Document> copies,
+            FederationSnapshot snapshot) {
+        Optional<Document> live =
+                members.get(source, key)
+                        .filter(copy ->
+                                copy.name().equals(key.name())
+                                        && !ManagedMetadata.isWrittenOnlyByOthers(copy));
+        if (live.isEmpty()) {
+            return Optional.of("is gone from " + source + ", or was not written by Portolan");
+        }
+        Optional<StoredObject> old = find(key);
+        IntSummaryStatistics shares =
+                copies.stream()
+                        .flatMap(copy -> ManagedMetadata.share(copy).stream())
+                        .mapToInt(Integer::intValue)
+                        .summaryStatistics();
+        Document content =
+                CopyTemplate.of(
+                        live.get(),
+                        snapshot.members().find(source).orElseThrow().cluster(),
+                        old.map(StoredObject::content));
+        Optional<Boolean> isDivided =
+                shares.getCount() > 1 ? isDivided(content, snapshot) : Optional.of(true);
+        if (isDivided.isEmpty()) {
+            return Optional.of(
+                    "runs in several members, so its replica count depends on its policy; apply"
+                        + " that first");
+        }
+        Document template =
+                content.edit(root -> {
+                    old.ifPresent(stored ->
+                            root.withObject("/metadata")
+                                    .put("resourceVersion", stored.revision().toString()));
+                    if (shares.getCount() > 0) {
+                        WorkloadInterpreter.putCount(
+                                root,
+                                snapshot.intents().replicasPath(key.type()),
+                                isDivided.get()
+                                        ? Ints.saturatedCast(shares.getSum())
+                                        : shares.getMax());
+                    }
+                    if (old.isEmpty() && root.at("/spec/ordinals") instanceof ObjectNode ordinals) {
+                        ordinals.put(
+                                "start",
+                                copies.stream()
+                                        .mapToInt(StatefulSetOrdinals::start)
+                                        .min()
+                                        .orElseThrow());
+                    }
+                });
+        var namespace = ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name());
+        Optional<String> refusal =
+                find(namespace).isPresent()
+                        ? Optional.empty()
+                        : writer.write(
+                                namespace,
+                                Document.wrap(ObjectSkeleton.of("v1", "Namespace", namespace)));
+        return refusal.or(() -> writer.write(key, template));
+    }
+
+    /** Returns whether a template's policy divides its replicas; empty if it has none. */
+    private static Optional<Boolean> isDivided(Document template, FederationSnapshot snapshot) {
+        Set<ResourceKey> keys = snapshot.objects().keySet();
+        return Stream.concat(
+                        ResourceRanges.ofType(keys, ResourceType.CLUSTER_PLACEMENT_POLICIES)
+                                .stream(),
+                        ResourceRanges.ofType(
+                                keys, ResourceType.PLACEMENT_POLICIES, template.namespace())
+                                .stream())
+                .map(key ->
+                        PlacementPolicy.read(snapshot.objects().find(key).orElseThrow().content()))
+                .filter(policy -> policy.selects(template))
+                .min(PlacementPolicy.PRECEDENCE)
+                .map(policy -> policy.spec().replicas().mode() == ReplicaRule.Mode.Divide);
+    }
+
+    private Optional<StoredObject> find(ResourceKey key) {
+        return leader.store().get(key, ReadConsistency.LOCAL);
+    }
+}
