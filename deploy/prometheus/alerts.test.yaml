@@ -226,10 +226,15 @@ tests:
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="db",phase="Fenced"}', values: 1 1 stale}
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="db",phase="FailingOver"}', values: _ _ 1x10}
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="cart",phase="Protected"}', values: 1x12}
+      - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="queue",phase="Unavailable"}', values: 1x12}
+      - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="archive",phase="Stopped"}', values: 1x12}
     alert_rule_test:
       - {alertname: PortolanApplicationDown, eval_time: 1m}
       - {alertname: PortolanApplicationDown, eval_time: 4m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, namespace: shop, application: db},
           exp_annotations: {summary: "Protected application shop/db has no primary.", runbook_url: deploy/prometheus/runbooks/PortolanApplicationDown.md}}]}
+      - {alertname: PortolanApplicationUnavailable, eval_time: 1m}
+      - {alertname: PortolanApplicationUnavailable, eval_time: 3m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, namespace: shop, application: queue},
+          exp_annotations: {summary: "Protected application shop/queue has no ready pod.", runbook_url: deploy/prometheus/runbooks/PortolanApplicationUnavailable.md}}]}
   - interval: 1m
     input_series:
       - {series: 'portolan_dr_phase{job="portolan",instance="a",namespace="shop",application="db",phase="Degraded"}', values: 1x5}

@@ -203,6 +203,13 @@ groups:
         annotations:
           summary: "Protected application {{ $labels.namespace }}/{{ $labels.application }} has no primary."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanApplicationDown.md'
+      - alert: PortolanApplicationUnavailable
+        expr: max by (job, namespace, application) (portolan_dr_phase{phase="Unavailable"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Protected application {{ $labels.namespace }}/{{ $labels.application }} has no ready pod."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanApplicationUnavailable.md'
       - alert: PortolanApplicationDegraded
         expr: max by (job, namespace, application) (portolan_dr_phase{phase="Degraded"}) == 1
         for: 2m
@@ -228,7 +235,7 @@ groups:
       - alert: PortolanApplicationUnprotected
         expr: |
           max by (job, namespace, application) (portolan_dr_protected) == 0
-          unless max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver|VolumeLost|Degraded"})
+          unless max by (job, namespace, application) (portolan_dr_phase{phase=~"Fenced|FencingUnverified|FailingOver|VolumeLost|Degraded|Unavailable"})
         for: 30m
         labels: {severity: warning}
         annotations:

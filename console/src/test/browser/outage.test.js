@@ -21,6 +21,7 @@ test("a lost member and the failover of its volumes appear live", async () => {
   await text(page, /took \d+ s\. At most \d+ s of writes are lost/);
   await page.locator(".timeline li:not(.pending)", { hasText: "aws-frankfurt is fenced" }).waitFor();
   await page.locator(".timeline li:not(.pending)", { hasText: "is writable in epoch" }).waitFor();
+  await page.locator(".timeline li:not(.pending)", { hasText: "A pod is ready in" }).waitFor();
   await screenshot(page, "failover");
 });
 

@@ -761,6 +761,9 @@ spec:
                 type: "integer"
                 format: "int32"
                 description: "The port on which the agent votes on the primary's lease."
+              hookFailure:
+                type: "string"
+                description: "The reason why the latest hook failed."
               retained:
                 type: "object"
                 description: "The generations to which this member can roll back."

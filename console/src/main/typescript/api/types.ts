@@ -114,6 +114,8 @@ export interface Recovery {
   lostUntil?: string;
   maxLossSeconds?: number;
   durationSeconds?: number;
+  outageStart?: string;
+  outageSeconds?: number;
 }
 
 export interface Replica {
@@ -133,6 +135,7 @@ export interface ProtectedApplication extends ApiObject {
     replicas?: Replica[];
     recovery?: Recovery;
     lastRecovery?: Recovery;
+    rpo?: string;
     conditions?: Condition[];
   };
 }

@@ -14,7 +14,7 @@ interface Span {
 /** One move of a primary: the spans of lost writes and of downtime on one time axis, and the steps that bound them. */
 export function RecoveryTimeline({ recovery }: { recovery: Recovery }) {
   const { type, from, to, durationSeconds } = recovery;
-  const now = useNow(durationSeconds === undefined);
+  const now = useNow(durationSeconds === undefined || (!!recovery.outageStart && recovery.outageSeconds === undefined));
   const start = Date.parse(recovery.startTime);
   const end = durationSeconds === undefined ? undefined : start + 1000 * durationSeconds;
   const [snapshot, fenced] = [recovery.lostAfter, recovery.lostUntil].map((time) =>
@@ -30,6 +30,12 @@ export function RecoveryTimeline({ recovery }: { recovery: Recovery }) {
     spans.unshift({ label: "Writes at risk", tone: "bad", from: snapshot, to: fenced });
     steps.unshift([snapshot, `Snapshot from which ${to} resumes`]);
     steps.splice(-1, 0, [fenced, `${from} is fenced and cannot write`]);
+  }
+  if (recovery.outageStart) {
+    const down = Date.parse(recovery.outageStart);
+    const up = recovery.outageSeconds === undefined ? undefined : down + 1000 * recovery.outageSeconds;
+    spans.push({ label: "Whole outage, at most", tone: "bad", from: down, to: up });
+    steps.push([up, `A pod is ready in ${to}`]);
   }
   const first = Math.min(...spans.map((span) => span.from));
   const last = Math.max(first + 1, ...spans.map((span) => span.to ?? now));

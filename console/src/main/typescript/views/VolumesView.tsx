@@ -74,17 +74,16 @@ export function VolumesView({ namespace, parameters: { selected } }: Route) {
 
 function health({ status }: ProtectedApplication): Health {
   const label = status?.phase || "Pending";
-  if (label.startsWith("Fenc")) return { tone: "bad", label };
+  if (["Fenced", "FencingUnverified", "Unavailable", "VolumeLost"].includes(label)) return { tone: "bad", label };
   if (label !== "Protected") return { tone: "warn", label };
   return condition(status, "RpoMet")?.status === "False"
     ? { tone: "bad", label: "RPO missed" }
     : { tone: "good", label };
 }
 
-/** Returns the RPO in seconds. It comes from the condition, because tenants cannot read the ReplicationPolicy. */
+/** Returns the RPO in seconds. */
 function rpoOf({ status }: ProtectedApplication): number | undefined {
-  const text = /the RPO (?:is|of) ([\w.]+)/.exec(condition(status, "RpoMet")?.message ?? "")?.[1];
-  return text === undefined ? undefined : parseDuration(text);
+  return status?.rpo ? parseDuration(status.rpo) : undefined;
 }
 
 function worstLag({ status }: ProtectedApplication): number | undefined {

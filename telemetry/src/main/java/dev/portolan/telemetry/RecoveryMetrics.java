@@ -67,6 +67,10 @@ final class RecoveryMetrics {
             new Family(
                     "portolan_dr_last_recovery_seconds",
                     "Duration of the last failover or planned move.");
+    private static final Family OUTAGE =
+            new Family(
+                    "portolan_dr_last_recovery_outage_seconds",
+                    "Upper bound of the whole outage of the last failover.");
     private static final Family LOSS =
             new Family(
                     "portolan_dr_last_recovery_max_loss_seconds",
@@ -156,7 +160,7 @@ final class RecoveryMetrics {
                         application.namespace().name(),
                         "application",
                         application.name());
-        samples.add(PROTECTED, labels, status.phase().equals("Protected"));
+        samples.add(PROTECTED, labels, status.isTrue(ProtectedApplication.Status.PROTECTED));
         samples.add(PHASE, labels.add("phase", status.phase()), 1);
         samples.add(
                 DATA_INTACT,
@@ -230,6 +234,7 @@ final class RecoveryMetrics {
         double duration = recovery.durationSeconds().orElse(0L);
         samples.add(RECOVERY_TIMESTAMP, labels, recovery.startTime().getEpochSecond() + duration);
         samples.add(RECOVERY, labels, duration);
+        recovery.outageSeconds().ifPresent(seconds -> samples.add(OUTAGE, labels, seconds));
         samples.add(LOSS, labels, recovery.maxLossSeconds().orElse(0L));
     }
 

@@ -178,9 +178,9 @@ final class ProtectedPostgres implements AutoCloseable {
             assertThat(application.items("status", "conditions"))
                     .as(application.at("status").toString())
                     .filteredOn(condition ->
-                            Set.of("Protected", "RpoMet", "Fenced")
+                            Set.of("Protected", "RpoMet", "Fenced", "Available")
                                     .contains(condition.path("type").asText()))
-                    .hasSize(3)
+                    .hasSize(4)
                     .allMatch(condition -> condition.path("status").asText().equals("True"));
             assertThat(application.text("status", "primary")).isEqualTo(primary());
         });
@@ -288,6 +288,26 @@ final class ProtectedPostgres implements AutoCloseable {
                 .filter(commit ->
                         !stored.contains(commit.token()) && lostEarlier.add(commit.token()))
                 .toList();
+    }
+
+    /**
+     * Checks the reported outage against the gap between two commits. A client needs a moment to
+     * reconnect.
+     */
+    void assertReportsOutage(String from) {
+        eventually(() -> assertThat(status("lastRecovery.outageSeconds")).isNotEmpty());
+        Instant lastCommit =
+                commits.all().stream()
+                        .filter(commit -> commit.member().equals(from))
+                        .toList()
+                        .getLast()
+                        .time();
+        Duration gap = Duration.between(lastCommit, awaitCommitAfter(lastCommit));
+        var reported = Duration.ofSeconds(Long.parseLong(status("lastRecovery.outageSeconds")));
+        System.out.printf(
+                "%d s between two commits; reported outage: %d s; failover: %s s%n",
+                gap.toSeconds(), reported.toSeconds(), status("lastRecovery.durationSeconds"));
+        assertThat(reported).isGreaterThan(gap.minusSeconds(5));
     }
 
     /** Fails if a server acknowledged a commit after its successor had acknowledged one. */

@@ -197,6 +197,7 @@ class VolumeClaimsIT {
         eventually(() ->
                 assertThat(namespace.member("alpha").run("get", "pods", "-l", "app=files"))
                         .isEmpty());
+        eventually(() -> assertThat(status("files", "phase")).isEqualTo("Stopped"));
         awaitCopyOfNow("files");
         control().run("scale", "deployment/files", "--replicas=1");
         awaitProtected("files", "alpha", 1);

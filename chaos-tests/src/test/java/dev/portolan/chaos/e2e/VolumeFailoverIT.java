@@ -56,6 +56,27 @@ class VolumeFailoverIT {
     @Order(0)
     @Test
     @Tag("long")
+    void aDatabaseWithoutAPodIsUnavailable() {
+        LabKubectl primary = postgres.onPrimary();
+        primary.run("cordon", "--selector=kubernetes.io/os");
+        try {
+            primary.run("delete", "pod/postgres-0");
+
+            eventually(() ->
+                    assertThat(postgres.dr("status").success())
+                            .contains(
+                                    "Unavailable",
+                                    "no pod is ready in " + postgres.primary(),
+                                    "1 pod is pending"));
+        } finally {
+            primary.run("uncordon", "--selector=kubernetes.io/os");
+        }
+        eventually(() -> assertThat(postgres.status("phase")).isEqualTo("Protected"));
+    }
+
+    @Order(0)
+    @Test
+    @Tag("long")
     void aDrillStartsAnIsolatedCopyWhileThePrimaryKeepsCommitting() {
         String epoch = postgres.status("epoch");
         String started = postgres.sql("select pg_postmaster_start_time()");
@@ -114,6 +135,7 @@ class VolumeFailoverIT {
         fault.inject(federation, lost);
         try {
             recovery = postgres.awaitRecovery(faultTime);
+            postgres.assertReportsOutage(lost);
             Duration detection = Duration.between(faultTime, lostSince(lost));
             System.out.println(fault + ": detected after " + detection + ", " + recovery);
         } finally {

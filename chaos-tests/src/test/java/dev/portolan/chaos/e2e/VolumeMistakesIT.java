@@ -136,7 +136,7 @@ class VolumeMistakesIT {
             gamma().run("delete", "pods", "--all");
             eventually(() ->
                     assertThat(status("phase") + " " + status("reason"))
-                            .matches("Degraded .* was deleted"));
+                            .matches("Unavailable .* was deleted"));
 
             namespace.control().apply(CLAIM.replace("NAME", "files"));
 

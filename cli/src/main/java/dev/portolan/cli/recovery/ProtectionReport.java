@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
 import dev.portolan.replication.linux.Descriptor;
 
 import java.time.Duration;
@@ -80,6 +81,9 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
         }
         status.recovery().ifPresent(move -> notes.add("Now: " + move.describe()));
         status.lastRecovery().ifPresent(move -> notes.add("Last recovery: " + move.describe()));
+        status.lastRecovery()
+                .flatMap(Recovery::describeOutage)
+                .ifPresent(outage -> notes.add("Whole outage: " + outage));
         status.lastBackup()
                 .ifPresent(time ->
                         notes.add(

@@ -144,7 +144,15 @@ class DrCommandIT {
             assertThat(recovery.maxLossSeconds().orElseThrow()).isPositive();
             assertThat(result.items("outcomes").getFirst().path("message").asText())
                     .isEqualTo(recovery.describe());
-            assertThat(dr(federation, 0, "status", "db").out()).contains(recovery.describe());
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            metrics(federation)
+                                    .contains(
+                                            "portolan_dr_last_recovery_outage_seconds{application=\"db\""));
+            assertThat(dr(federation, 0, "status", "db").out())
+                    .contains(
+                            recovery.describe(),
+                            "Whole outage: the application was down for at most");
             await().atMost(TIMEOUT)
                     .until(() ->
                             federation

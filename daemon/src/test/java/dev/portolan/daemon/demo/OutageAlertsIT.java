@@ -144,6 +144,7 @@ class OutageAlertsIT {
                         "PortolanRpoExceeded",
                         "PortolanApplicationUnprotected",
                         "PortolanApplicationDegraded",
+                        "PortolanApplicationUnavailable",
                         "PortolanReplicasUnplaced",
                         "PortolanWorkloadsUnhealthy",
                         "PortolanPropagationStuck",
@@ -183,6 +184,8 @@ class OutageAlertsIT {
                                 "portolan_dr_last_backup_timestamp_seconds",
                                 "portolan_dns_dnstap_dropped_total",
                                 "portolan_dns_udp_limited_total"));
+        // The last recovery of the story is a failback.
+        expected.remove("portolan_dr_last_recovery_outage_seconds");
         assertThat(MonitoringFiles.served(demo.nodes()))
                 .containsExactlyInAnyOrderEntriesOf(expected);
     }

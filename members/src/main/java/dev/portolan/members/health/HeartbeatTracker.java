@@ -37,7 +37,7 @@ final class HeartbeatTracker {
      */
     void recordLease(Optional<Instant> renewTime, Instant now) {
         boolean hasNewHeartbeat =
-                health.equals(AgentHealth.UNKNOWN)
+                health.reason() == AgentHealth.Reason.MemberNotReady
                         ? renewTime
                                 .filter(time ->
                                         Duration.between(time, now).abs().compareTo(timeout) < 0)
@@ -58,9 +58,9 @@ final class HeartbeatTracker {
         }
     }
 
-    /** Forgets all readings, because the Lease can no longer be read. */
+    /** Records that the Lease can no longer be read. The last heartbeat dates the outage. */
     void reset() {
-        health = AgentHealth.UNKNOWN;
+        health = new AgentHealth(AgentHealth.Reason.MemberNotReady, lastRenewTime);
         freshUntil = Instant.MIN;
     }
 }

@@ -25,6 +25,15 @@ class HeartbeatTrackerTest {
     }
 
     @Test
+    void aLostMemberKeepsItsLastHeartbeat() {
+        readLease(0, 0);
+        readLease(20, 18);
+        tracker.reset();
+
+        assertThat(tracker.health().heartbeat()).contains(Instant.ofEpochSecond(18));
+    }
+
+    @Test
     void ordinaryHeartbeatsChangeNothing() {
         AgentHealth first = readLease(0, 0);
         assertThat(readLease(1000, 1000)).isEqualTo(first);

@@ -94,9 +94,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param primary the member that has write access, if any
      * @param epoch the fencing epoch, which increases with each change of primary
      * @param replicas the state of each copy
-     * @param phase {@code Protecting}, {@code Protected}, {@code Degraded}, {@code VolumeLost},
-     *     {@code FailingOver}, {@code FailingBack}, {@code Relocating}, {@code Restoring}, {@code
-     *     Fenced} or {@code FencingUnverified}
+     * @param phase {@code Protecting}, {@code Protected}, {@code Degraded}, {@code Stopped}, {@code
+     *     Unavailable}, {@code VolumeLost}, {@code FailingOver}, {@code FailingBack}, {@code
+     *     Relocating}, {@code Restoring}, {@code Fenced} or {@code FencingUnverified}
      * @param target the member that becomes primary as soon as the workload's pod runs there
      * @param recovery the move of the primary that is in progress
      * @param lastRecovery the latest completed move
@@ -110,6 +110,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param backupLocation the BackupLocation that the policy names; otherwise empty
      * @param lastBackup the snapshot time of the newest backup; of several groups, the oldest
      * @param lastBackupVerification the time at which a backup was last read back without a fault
+     * @param rpo the policy's RPO, because tenants cannot read the policy
      */
     @RecordBuilder
     public record Status(
@@ -129,7 +130,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             String primaryClusterId,
             String backupLocation,
             Optional<Instant> lastBackup,
-            Optional<Instant> lastBackupVerification)
+            Optional<Instant> lastBackupVerification,
+            String rpo)
             implements ProtectedApplicationStatusBuilder.With {
         /** The reason of the conditions while the ReplicationPolicy does not exist. */
         public static final String NO_POLICY = "NoPolicy";
@@ -145,6 +147,18 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
 
         /** The condition that an application has if its policy names a bucket. */
         public static final String BACKED_UP = "BackedUp";
+
+        /** The condition that a failover would work now, whether or not a pod runs. */
+        public static final String PROTECTED = "Protected";
+
+        /** The condition that a pod is ready in the primary. */
+        public static final String AVAILABLE = "Available";
+
+        /** The reason of {@link #AVAILABLE} during an outage. */
+        public static final String NO_READY_POD = "NoReadyPod";
+
+        /** The reason of {@link #AVAILABLE} while the workload asks for no pod. */
+        public static final String SCALED_TO_ZERO = "ScaledToZero";
 
         public static final Status EMPTY =
                 new Status(
@@ -164,7 +178,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         "",
                         "",
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        "");
 
         public Status {
             epoch = epoch == null ? Epoch.NONE : epoch;
@@ -188,6 +203,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                 Optional<Recovery> last,
                 Optional<ClusterName> suspended) {
             return with().recovery(current).lastRecovery(last).failbackSuspended(suspended).build();
+        }
+
+        /** Returns true if the status has a true condition of a type. */
+        public boolean isTrue(String conditionType) {
+            return Condition.find(conditions, conditionType).filter(Condition::isTrue).isPresent();
         }
 
         /** Returns true if a condition has the reason. */

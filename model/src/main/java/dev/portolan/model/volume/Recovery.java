@@ -24,6 +24,8 @@ import java.util.Optional;
  *     lostUntil} reflects it
  * @param startTime the time at which the old primary was found not ready or was asked to stop
  * @param durationSeconds the time from the start until the new primary was writable, rounded up
+ * @param outageStart for a failover, the last time at which the application is known to have run
+ * @param outageSeconds the time from then until a pod was ready in the new primary, rounded up
  */
 @RecordBuilder
 public record Recovery(
@@ -37,7 +39,9 @@ public record Recovery(
         Optional<Long> maxLossSeconds,
         Optional<Long> enforcedRpoSeconds,
         Instant startTime,
-        Optional<Long> durationSeconds)
+        Optional<Long> durationSeconds,
+        Optional<Instant> outageStart,
+        Optional<Long> outageSeconds)
         implements RecoveryBuilder.With {
     public Recovery {
         epoch = epoch == null ? Epoch.NONE : epoch;
@@ -58,6 +62,8 @@ public record Recovery(
                 Optional.empty(),
                 Optional.empty(),
                 startTime,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -125,6 +131,19 @@ public record Recovery(
     /** Returns this move as completed: the new primary is writable. */
     public Recovery completedAt(Instant now) {
         return withDurationSeconds(Optional.of(secondsBetween(startTime, now))).fencedAt(now);
+    }
+
+    /** Returns this move with the end of its outage: a pod is ready. */
+    public Recovery availableAt(Instant now) {
+        return withOutageSeconds(outageStart.map(start -> secondsBetween(start, now)));
+    }
+
+    /** Returns the sentence that reports a failover's whole outage, once that has ended. */
+    public Optional<String> describeOutage() {
+        return outageStart.flatMap(start ->
+                outageSeconds.map(seconds ->
+                        "the application was down for at most %d s: from %s until a pod was ready in %s"
+                                .formatted(seconds, roundDown(start), to)));
     }
 
     /** Returns the sentence with which events, the log and the command line report this move. */

@@ -13,8 +13,6 @@ import java.util.List;
  */
 public record SnapshotHooks(
         String container, List<String> before, List<String> after, int timeoutSeconds) {
-    /** The start of a VolumeGroup's status message that reports a failed command. */
-    public static final String FAILURE_PREFIX = "failed to run hooks.";
 
     private static final int DEFAULT_TIMEOUT_SECONDS = 30;
     private static final int MAX_TIMEOUT_SECONDS = 120;

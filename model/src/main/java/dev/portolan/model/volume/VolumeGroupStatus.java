@@ -32,6 +32,7 @@ import java.util.Optional;
  * @param witnessPort the port on which the agent votes on the primary's lease
  * @param divergences the unreplicated writes that this member kept when it lost the primary role
  * @param retained the generations to which this member can roll back
+ * @param hookFailure the reason why the latest hook failed; otherwise empty
  */
 @RecordBuilder
 public record VolumeGroupStatus(
@@ -54,7 +55,8 @@ public record VolumeGroupStatus(
         RestorePoint.Report retained,
         Optional<Obstacle> obstacle,
         TrialResult trial,
-        BackupStatus backup)
+        BackupStatus backup,
+        String hookFailure)
         implements VolumeGroupStatusBuilder.With {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
@@ -77,7 +79,8 @@ public record VolumeGroupStatus(
                     RestorePoint.Report.NONE,
                     Optional.empty(),
                     TrialResult.NONE,
-                    BackupStatus.NONE);
+                    BackupStatus.NONE,
+                    "");
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;

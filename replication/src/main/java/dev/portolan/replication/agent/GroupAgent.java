@@ -365,7 +365,7 @@ final class GroupAgent {
                 volumes.claimBytes(),
                 replicator.acknowledged(),
                 receiverPort,
-                message.isEmpty() ? denial.orElseGet(pods::hookProblem) : message,
+                message.isEmpty() ? denial.orElse("") : message,
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
                 current.stepDown(),
                 0,
@@ -378,6 +378,7 @@ final class GroupAgent {
                 engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())),
                 obstacle,
                 trial,
-                backups.report());
+                backups.report(),
+                pods.hookProblem());
     }
 }

@@ -96,8 +96,7 @@ final class HookRunner {
 
     /** Returns the message for a failure, and logs it unless it repeats the previous one. */
     private static String report(GroupClaims group, String hook, String failure, String previous) {
-        String message =
-                failure.isEmpty() ? "" : SnapshotHooks.FAILURE_PREFIX + hook + ": " + failure;
+        String message = failure.isEmpty() ? "" : "failed to run hooks." + hook + ": " + failure;
         if (!failure.isEmpty() && !message.equals(previous)) {
             LOG.warn(
                     "event=hook-failed group={} hook={} reason=\"{}\"",

@@ -16,7 +16,6 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
-import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -102,7 +101,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         Duration began = sinceStart();
         ProtectedApplication application =
                 ProtectedApplication.readWithinLimits(stored.get().content());
-        if (application.status().phase().equals(ProtectionPhase.Protected.name())) {
+        if (application.status().isTrue(ProtectedApplication.Status.PROTECTED)) {
             // From here on no change is missed. One of the application itself may have come just
             // before.
             resting.add(key, application);

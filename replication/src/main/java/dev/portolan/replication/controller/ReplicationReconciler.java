@@ -12,7 +12,6 @@ import dev.portolan.replication.operation.RecoveryRecorder;
 import dev.portolan.replication.recovery.BackupTasks;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
-import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RecoveryDecider;
@@ -136,7 +135,7 @@ public final class ReplicationReconciler {
                     writeAhead ? 0 : effects.size(),
                     new ReplicationEffect.UpdateStatus(change.after()));
             effects.addAll(change.events(decisions));
-            RecoveryRecorder.event(before, change.after()).ifPresent(effects::add);
+            effects.addAll(RecoveryRecorder.events(before, change.after()));
             lastStatusUpdate = Optional.of(now.uptime());
         }
         return new Result(
@@ -154,7 +153,7 @@ public final class ReplicationReconciler {
      */
     static boolean isAtRest(ApplicationView view, Result result) {
         Status before = view.application().status();
-        return before.phase().equals(ProtectionPhase.Protected.name())
+        return before.isTrue(Status.PROTECTED)
                 && !ProtectionStatusBuilder.missesRpo(before)
                 && view.operations().isEmpty()
                 && view.backups().operations().isEmpty()

@@ -6,6 +6,7 @@ import com.google.common.collect.Table;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -65,11 +66,19 @@ final class RestingApplications {
         return !candidates.isEmpty() && matters(event) ? List.copyOf(candidates) : List.of();
     }
 
-    /** Of all statuses, only the readiness of a member or a bucket is urgent. */
+    /** Of all statuses, only the readiness of a member, a bucket or the pods is urgent. */
     private static boolean matters(WatchEvent event) {
         return event.changes(object ->
                 List.of(object.at("spec"), object.at("metadata"), object.at("status", "accepted")))
                 || (event.object().key().type().equals(ResourceType.MEMBER_CLUSTERS)
-                        && event.changes(member -> MemberCluster.read(member).isReady()));
+                        && event.changes(member -> MemberCluster.read(member).isReady()))
+                || (event.object().key().type().equals(ResourceType.PLACEMENTS)
+                        && event.changes(RestingApplications::hasReadyPods));
+    }
+
+    private static List<Boolean> hasReadyPods(Document placement) {
+        return Placement.read(placement).status().clusters().stream()
+                .map(report -> report.ready() > 0)
+                .toList();
     }
 }

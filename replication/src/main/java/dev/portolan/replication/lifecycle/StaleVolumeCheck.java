@@ -45,7 +45,7 @@ public final class StaleVolumeCheck {
                         status.withPhase(ProtectionPhase.Protecting.name(), message)
                                 .withConditions(
                                         Condition.of(
-                                                        "Protected",
+                                                        ProtectedApplication.Status.PROTECTED,
                                                         false,
                                                         STALE_VOLUMES,
                                                         message,

@@ -3,6 +3,7 @@ package dev.portolan.replication.operation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GrantCause;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Maintains the record of an application's moves in its status: {@code recovery} while the primary
@@ -64,7 +66,11 @@ public final class RecoveryRecorder {
                                             .map(move ->
                                                     withGrants(move, decisions).completedAt(now)));
             return status.withRecoveries(
-                    Optional.empty(), completed.or(before::lastRecovery), suspended);
+                    Optional.empty(),
+                    completed
+                            .or(before::lastRecovery)
+                            .map(move -> withOutageEnd(move, status, now)),
+                    suspended);
         }
         List<ReplicationEffect.RaiseEpoch> raises = raises(decisions);
         for (ReplicationEffect.RaiseEpoch raise : raises) {
@@ -87,16 +93,41 @@ public final class RecoveryRecorder {
         return status.withRecoveries(recovery, before.lastRecovery(), suspended);
     }
 
-    /** Returns the event for a recovery that was completed between two statuses. */
-    public static Optional<ReplicationEffect> event(
+    /** Ends an open outage. That of a workload that is scaled to zero has no length. */
+    private static Recovery withOutageEnd(
+            Recovery move, ProtectedApplication.Status status, Instant now) {
+        if (move.outageSeconds().isPresent()) {
+            return move;
+        }
+        if (status.hasReason(ProtectedApplication.Status.SCALED_TO_ZERO)) {
+            return move.withOutageStart(Optional.empty());
+        }
+        return status.isTrue(ProtectedApplication.Status.AVAILABLE) ? move.availableAt(now) : move;
+    }
+
+    /**
+     * Returns the events for a recovery that was completed between two statuses, and for the end of
+     * its outage.
+     */
+    public static List<ReplicationEffect> events(
             ProtectedApplication.Status before, ProtectedApplication.Status after) {
-        return after.lastRecovery()
-                .filter(_ -> !after.lastRecovery().equals(before.lastRecovery()))
-                .map(move ->
-                        new RecordEvent(
-                                move.lostAfter().isPresent() ? Severity.Warning : Severity.Normal,
-                                "Recovered",
-                                move.describe()));
+        if (after.lastRecovery().isEmpty() || after.lastRecovery().equals(before.lastRecovery())) {
+            return List.of();
+        }
+        Recovery move = after.lastRecovery().get();
+        List<ReplicationEffect> events = new ArrayList<>();
+        if (before.lastRecovery()
+                .map(last ->
+                        last.withOutageStart(move.outageStart())
+                                .withOutageSeconds(move.outageSeconds()))
+                .filter(move::equals)
+                .isEmpty()) {
+            Severity severity = move.lostAfter().isPresent() ? Severity.Warning : Severity.Normal;
+            events.add(new RecordEvent(severity, "Recovered", move.describe()));
+        }
+        move.describeOutage()
+                .ifPresent(text -> events.add(RecordEvent.normal("OutageEnded", text)));
+        return events;
     }
 
     /**
@@ -237,10 +268,51 @@ public final class RecoveryRecorder {
                                         raise.primary(),
                                         start))
                         .granted(raise.primary(), raise.expected().next(), raise.floor());
+        Instant lastRun = lastKnownToRun(context, group).orElse(start);
+        granted =
+                granted.withOutageStart(
+                        recovery.map(move -> move.outageStart().orElse(move.startTime()))
+                                .filter(lastRun::isAfter)
+                                .or(() -> Optional.of(lastRun)));
         return Optional.of(
                 context.policy().sharedStorage().isPresent()
                         ? granted.withType(RecoveryOperation.Type.Failover)
                         : granted.failedOver(snapshotTime, rpoSeconds));
+    }
+
+    /**
+     * Returns the start of a failover's outage. A member is found not ready long after it has
+     * failed, so for one that does not answer, it is the later of its last heartbeat and its last
+     * snapshot.
+     */
+    private static Optional<Instant> lastKnownToRun(RecoveryContext context, GroupView group) {
+        ClusterName primary = group.grant().orElseThrow().primary();
+        ProtectedApplication.Status status = context.view().application().status();
+        Optional<Instant> heartbeat =
+                Optional.ofNullable(context.view().members().get(primary))
+                        .flatMap(member -> member.status().heartbeat());
+        Optional<Instant> lastSeen =
+                context.view().isReady(primary)
+                                && group.primaryStatus()
+                                        .filter(VolumeGroupStatus::writable)
+                                        .isPresent()
+                        ? Optional.of(context.now().wall())
+                        : Stream.concat(
+                                        heartbeat.stream(),
+                                        group.statuses().flatMap(copy -> copy.cutTime().stream()))
+                                .max(Comparator.naturalOrder());
+        Optional<Instant> withoutPod =
+                Condition.find(status.conditions(), ProtectedApplication.Status.AVAILABLE)
+                        .filter(found ->
+                                found.reason().equals(ProtectedApplication.Status.NO_READY_POD))
+                        .map(Condition::lastTransitionTime);
+        Optional<Instant> unended =
+                status.lastRecovery()
+                        .filter(last -> last.outageSeconds().isEmpty())
+                        .flatMap(Recovery::outageStart);
+        return Stream.of(lastSeen, withoutPod, unended)
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder());
     }
 
     /**

@@ -13,6 +13,10 @@ public enum ProtectionPhase {
      * The primary is writable and has been replicated, but a failover would fail or lose too much.
      */
     Degraded,
+    /** A failover would work, and the workload is scaled to zero. */
+    Stopped,
+    /** The primary is writable, but no pod is ready there. */
+    Unavailable,
     /** The primary's claim has another volume than the one that it wrote, so no pod may start. */
     VolumeLost,
     /** Another member is taking over from a lost primary. */
@@ -33,6 +37,7 @@ public enum ProtectionPhase {
     /** Returns true if the phase needs a person's attention. */
     public boolean isWarning() {
         return this == Degraded
+                || this == Unavailable
                 || this == VolumeLost
                 || this == Fenced
                 || this == FencingUnverified;

@@ -21,8 +21,8 @@ final class ConsistencyCondition {
                 view.promotedVolumeGroups().stream().map(VolumeGroup::status).toList();
         Optional<String> failure =
                 primaries.stream()
-                        .map(VolumeGroupStatus::message)
-                        .filter(message -> message.startsWith(SnapshotHooks.FAILURE_PREFIX))
+                        .map(VolumeGroupStatus::hookFailure)
+                        .filter(message -> !message.isEmpty())
                         .findFirst();
         Optional<SnapshotHooks> hooks = view.application().spec().hooks();
         Optional<ClusterName> withOtherHooks =

@@ -30,7 +30,7 @@ import java.util.Optional;
  * one member.
  */
 public final class ProtectionStatusBuilder {
-    private static final String PROTECTED = "Protected";
+
     private static final String RPO_MET = "RpoMet";
     private static final String RPO_UNACHIEVABLE = "RpoUnachievable";
     private static final String FENCED = "Fenced";
@@ -59,7 +59,7 @@ public final class ProtectionStatusBuilder {
                 decisions.stream()
                         .allMatch(decision -> decision.phase() == ProtectionPhase.Protected);
         conditions.set(
-                PROTECTED,
+                Status.PROTECTED,
                 isProtected,
                 isProtected ? "Replicated" : noAgent ? "NoVolumeAgent" : worst.phase().name(),
                 worst.reason());
@@ -77,17 +77,21 @@ public final class ProtectionStatusBuilder {
         Status status = GenerationStatus.update(before, view, conditions);
         status = DivergenceStatus.update(status, view, conditions);
         status = BackupCondition.update(status, context, conditions);
-        return status.withConditions(conditions.toList())
-                .withPrimaryClusterId(
-                        primary.map(view::clusterIdOf).orElse(before.primaryClusterId()))
-                .withPrimary(primary.or(before::primary))
-                .withEpoch(epoch)
-                .withPhase(worst.phase().name(), worst.reason())
-                .withReplicas(replicas)
-                .withTarget(
-                        target(view, before)
-                                .filter(member ->
-                                        !primary.or(before::primary).equals(Optional.of(member))));
+        status =
+                status.withConditions(conditions.toList())
+                        .withRpo(context.policy().rpo())
+                        .withPrimaryClusterId(
+                                primary.map(view::clusterIdOf).orElse(before.primaryClusterId()))
+                        .withPrimary(primary.or(before::primary))
+                        .withEpoch(epoch)
+                        .withPhase(worst.phase().name(), worst.reason())
+                        .withReplicas(replicas)
+                        .withTarget(
+                                target(view, before)
+                                        .filter(member ->
+                                                !primary.or(before::primary)
+                                                        .equals(Optional.of(member))));
+        return AvailabilityStatus.update(status, view, primary.isPresent(), now);
     }
 
     /**
@@ -114,8 +118,8 @@ public final class ProtectionStatusBuilder {
         Status before = application.status();
         String message = "ReplicationPolicy " + application.spec().policyRef() + " not found";
         var conditions = new ConditionList(before.conditions(), now);
-        conditions.set(PROTECTED, false, Status.NO_POLICY, message);
-        for (String type : List.of(RPO_MET, FENCED)) {
+        conditions.set(Status.PROTECTED, false, Status.NO_POLICY, message);
+        for (String type : List.of(RPO_MET, FENCED, Status.AVAILABLE)) {
             conditions.set(new Condition(type, "Unknown", Status.NO_POLICY, message, now));
         }
         Condition.find(before.conditions(), Status.BACKED_UP)
@@ -174,9 +178,9 @@ public final class ProtectionStatusBuilder {
     private static final Comparator<ProtectionPhase> BY_SEVERITY =
             Comparator.comparingInt(phase ->
                     switch (phase) {
-                        case Protected -> 0;
+                        case Protected, Stopped -> 0;
                         case Protecting -> 1;
-                        case Degraded -> 2;
+                        case Degraded, Unavailable -> 2;
                         case FailingBack, Relocating, Restoring -> 3;
                         case VolumeLost -> 4;
                         case FailingOver -> 5;

@@ -321,7 +321,7 @@ public final class ApplicationViewReader {
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */
     private boolean isProtected(ProtectedApplication application, GroupName group) {
         return leaseOf(group).isPresent()
-                || (!application.status().phase().equals("Protected")
+                || (!application.status().isTrue(ProtectedApplication.Status.PROTECTED)
                         && epochs.current(group).filter(grant -> !grant.isReleased()).isPresent());
     }
 

@@ -66,6 +66,45 @@ class RecoveryOperationIT {
     }
 
     @Test
+    void thePhaseFollowsThePodsAndAnOutageLastsUntilOneIsReady() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon");
+                var fra = new WriterPod(federation, "fra")) {
+            protect(federation);
+            federation.reportPods("fra", 0, 1);
+            awaitPhase(federation, "Unavailable");
+            assertThat(federation.status().reason()).startsWith("no pod is ready in fra");
+            federation.reportPods("fra", 0, 0);
+            awaitPhase(federation, "Stopped");
+            federation.reportPods("fra", 1, 1);
+            awaitPhase(federation, "Protected");
+
+            federation.isolate("fra");
+            await().atMost(TIMEOUT).until(() -> federation.status().lastRecovery().isPresent());
+            assertThat(federation.status().phase()).isEqualTo("Unavailable");
+            assertThat(federation.status().lastRecovery().flatMap(Recovery::outageSeconds))
+                    .isEmpty();
+            Instant ready = federation.now();
+            federation.reportPods("lon", 1, 1);
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.events().stream()
+                                    .anyMatch(event -> event.startsWith("OutageEnded")));
+
+            Recovery failover = federation.status().lastRecovery().orElseThrow();
+            Instant start = failover.outageStart().orElseThrow();
+            assertThat(start)
+                    .isEqualTo(failover.lostAfter().orElseThrow())
+                    .isBefore(fra.writeTimes().getLast());
+            assertThat(start.plusSeconds(failover.outageSeconds().orElseThrow())).isAfter(ready);
+            assertThat(federation.events()).containsOnlyOnce("Recovered: " + failover.describe());
+        }
+    }
+
+    private static void awaitPhase(ReplicationTestbed federation, String phase) {
+        await().atMost(TIMEOUT).until(() -> federation.status().phase(), phase::equals);
+    }
+
+    @Test
     void reportedLossCoversEveryLostWriteAcrossLeaderChanges() throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon");
                 var fra = new WriterPod(federation, "fra")) {

@@ -406,6 +406,25 @@ public final class ReplicationTestbed implements AutoCloseable {
                         .formatted(placedOn));
     }
 
+    /** Reports the workload's ready pods in the only member that has it. */
+    public void reportPods(String member, int ready, int wanted) {
+        var key = new ResourceKey(ResourceType.PLACEMENTS, SHOP, "orders-statefulset");
+        store.put(
+                key,
+                store.get(key, ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content()
+                        .edit(placement -> {
+                            placement.withObject("/spec").put("replicas", wanted);
+                            placement
+                                    .withObject("/status")
+                                    .putArray("clusters")
+                                    .addObject()
+                                    .put("cluster", member)
+                                    .put("ready", ready);
+                        }));
+    }
+
     /**
      * Marks the application as deleted, as the API server does with an object that has finalizers.
      */

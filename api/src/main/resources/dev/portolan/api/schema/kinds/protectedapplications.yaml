@@ -76,8 +76,9 @@ spec:
                 primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
                 target: {$ref: dev.portolan.ClusterName, description: The member cluster that becomes primary as soon as the workload's pod runs there.}
                 epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
-                phase: {type: string, enum: ["", Protecting, Protected, Degraded, VolumeLost, FailingOver, FailingBack, Relocating, Restoring, Fenced, FencingUnverified], description: The phase of protection or recovery.}
+                phase: {type: string, enum: ["", Protecting, Protected, Degraded, Stopped, Unavailable, VolumeLost, FailingOver, FailingBack, Relocating, Restoring, Fenced, FencingUnverified], description: The phase of protection or recovery.}
                 reason: {type: string, description: The reason for the current phase.}
+                rpo: {type: string, description: The RPO of the application's policy.}
                 recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
                 lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
                 restorePoints:

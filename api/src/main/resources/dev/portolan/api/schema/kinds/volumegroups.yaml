@@ -241,6 +241,7 @@ spec:
                     epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member will never write again.}
                     generation: {type: integer, format: int64, minimum: 0, description: "The final snapshot, taken after the last write."}
                 witnessPort: {type: integer, format: int32, description: The port on which the agent votes on the primary's lease.}
+                hookFailure: {type: string, description: The reason why the latest hook failed.}
                 retained:
                   type: object
                   description: The generations to which this member can roll back.
