@@ -199,6 +199,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     asks for failover
      * @param formerOrdinals the first ordinal of a StatefulSet in each cluster before it was
      *     duplicated
+     * @param requestsHeld whether a cluster keeps its earlier reservation, because the pods' larger
+     *     requests do not fit
      */
     @RecordBuilder
     public record Status(
@@ -214,12 +216,13 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<PluginResponse> opinions,
             List<ClusterReplicas> retainedVolumes,
             List<UnhealthyMember> unhealthy,
-            Map<ClusterName, Long> formerOrdinals)
+            Map<ClusterName, Long> formerOrdinals,
+            boolean requestsHeld)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
                 new Status(
                         List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0,
-                        List.of(), List.of(), List.of(), Map.of());
+                        List.of(), List.of(), List.of(), Map.of(), false);
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {

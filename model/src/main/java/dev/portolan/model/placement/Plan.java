@@ -34,6 +34,7 @@ import java.util.TreeMap;
  * @param moveCause the reason why the assignment differs from the current one; empty if it does
  *     not, or is the first
  * @param ordinals see {@link Placement.Spec#ordinals}
+ * @param requestsHeld see {@link Placement.Status#requestsHeld}
  */
 @RecordBuilder
 public record Plan(
@@ -49,7 +50,8 @@ public record Plan(
         Map<String, Integer> refusals,
         String reason,
         String moveCause,
-        Map<ClusterName, Long> ordinals)
+        Map<ClusterName, Long> ordinals,
+        boolean requestsHeld)
         implements PlanBuilder.With {
     /** Creates a plan that leaves the ordinals to the template. */
     public Plan(
@@ -78,7 +80,8 @@ public record Plan(
                 refusals,
                 reason,
                 moveCause,
-                Map.of());
+                Map.of(),
+                false);
     }
 
     public Plan {
@@ -115,7 +118,8 @@ public record Plan(
                 refusals,
                 cause,
                 "",
-                ordinals);
+                ordinals,
+                false);
     }
 
     /** Returns the cause and the result, for the history and the event. */

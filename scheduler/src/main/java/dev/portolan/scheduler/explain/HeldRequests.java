@@ -16,8 +16,7 @@ import java.util.TreeMap;
  * otherwise. Their share is not cut, since that would stop the old pods, which still serve.
  * Immutable.
  */
-public final class HeldRequests {
-    private static final String CLAUSE = "; the larger requests do not fit in ";
+final class HeldRequests {
 
     private final SchedulingContext context;
     private final SortedMap<Integer, ResourceVector> held = new TreeMap<>();
@@ -47,11 +46,6 @@ public final class HeldRequests {
         }
     }
 
-    /** Returns true if the reason of a plan or a Placement says that requests are held. */
-    public static boolean isReportedIn(String reason) {
-        return reason.contains(CLAUSE);
-    }
-
     boolean isEmpty() {
         return held.isEmpty();
     }
@@ -65,7 +59,7 @@ public final class HeldRequests {
     String describe() {
         return held.isEmpty()
                 ? ""
-                : CLAUSE
+                : "; the larger requests do not fit in "
                         + MessageText.list(
                                 held.keySet().stream()
                                         .map(cluster -> context.member(cluster).name())

@@ -74,7 +74,8 @@ public final class PlanExplainer {
                         .current()
                         .map(current -> new MoveCauses(ranking, allocation, current).describe())
                         .orElse(""),
-                allocation.ordinals());
+                allocation.ordinals(),
+                !requests.isEmpty());
     }
 
     /** Computes {@link Plan#topVerdicts} on first access. */

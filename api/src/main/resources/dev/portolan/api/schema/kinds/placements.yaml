@@ -167,6 +167,7 @@ spec:
                   description: The unplaced replicas for which preemption is freeing capacity, by cluster.
                   items: {$ref: dev.portolan.ClusterReplicas}
                 preempted: {type: integer, format: int32, description: The number of unplaced replicas that were preempted. They do not keep running in their previous cluster.}
+                requestsHeld: {type: boolean, description: "Whether a cluster keeps its earlier reservation, because the pods' larger requests do not fit."}
                 opinions:
                   type: array
                   description: The responses of placement plugins at the time of the decision.

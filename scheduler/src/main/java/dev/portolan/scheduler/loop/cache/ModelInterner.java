@@ -8,7 +8,6 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.explain.HeldRequests;
 
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
@@ -65,10 +64,7 @@ public final class ModelInterner {
                         new Placement.Status(
                                 List.of(),
                                 status.unplaced(),
-                                status.unplaced() == 0
-                                                && !HeldRequests.isReportedIn(status.reason())
-                                        ? ""
-                                        : status.reason(),
+                                status.unplaced() == 0 ? "" : status.reason(),
                                 List.of(),
                                 Maps.filterKeys(
                                         status.refusals(), PlacementVerdict.OVERRIDE_FAILS::equals),
@@ -79,7 +75,8 @@ public final class ModelInterner {
                                 List.of(),
                                 internAll(status.retainedVolumes()),
                                 status.unhealthy(),
-                                status.formerOrdinals())));
+                                status.formerOrdinals(),
+                                status.requestsHeld())));
     }
 
     Workload compact(Workload workload) {

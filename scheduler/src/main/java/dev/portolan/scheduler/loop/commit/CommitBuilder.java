@@ -20,7 +20,6 @@ import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.explain.HeldRequests;
 import dev.portolan.scheduler.explain.PlanSummary;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
@@ -333,7 +332,7 @@ public final class CommitBuilder {
         if (plan.refusals().containsKey(PlacementVerdict.OVERRIDE_FAILS)) {
             return warning(template, "OverrideFailed", plan.describeChange());
         }
-        if (HeldRequests.isReportedIn(plan.reason())) {
+        if (plan.requestsHeld()) {
             return warning(template, "RequestsDoNotFit", plan.describeChange());
         }
         if (plan.workload().request().pods() == 0

@@ -22,7 +22,6 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.scheduler.explain.HeldRequests;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
 
 import java.nio.charset.StandardCharsets;
@@ -96,8 +95,7 @@ public final class PlacementRenderer {
                 && Objects.equals(
                         plan.refusals().get(PlacementVerdict.OVERRIDE_FAILS),
                         current.status().refusals().get(PlacementVerdict.OVERRIDE_FAILS))
-                && HeldRequests.isReportedIn(plan.reason())
-                        == HeldRequests.isReportedIn(current.status().reason())
+                && plan.requestsHeld() == current.status().requestsHeld()
                 && plan.unplaced() == current.status().unplaced()
                 && (plan.unplaced() == 0 || isSameReason(plan, current));
     }
@@ -151,6 +149,11 @@ public final class PlacementRenderer {
             status.remove("formerOrdinals");
         } else {
             status.putPOJO("formerOrdinals", next.status().formerOrdinals());
+        }
+        if (plan.requestsHeld()) {
+            status.put("requestsHeld", true);
+        } else {
+            status.remove("requestsHeld");
         }
         if (pluginResponses.isEmpty()) {
             status.remove("opinions");
@@ -319,7 +322,8 @@ public final class PlacementRenderer {
                 pluginResponses,
                 existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()),
                 before.unhealthy(),
-                existing.map(current -> formerOrdinals(current, plan)).orElse(Map.of()));
+                existing.map(current -> formerOrdinals(current, plan)).orElse(Map.of()),
+                plan.requestsHeld());
     }
 
     /**
