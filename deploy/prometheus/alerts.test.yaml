@@ -164,6 +164,14 @@ tests:
           exp_annotations: {summary: "The agent in member fra has stopped.", runbook_url: deploy/prometheus/runbooks/PortolanAgentDown.md}}]}
   - interval: 1m
     input_series:
+      - {series: 'portolan_member_stray_copies{job="portolan",instance="a",member="fra"}', values: 2x20}
+      - {series: 'portolan_member_stray_copies{job="portolan",instance="a",member="lon"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: PortolanStrayCopies, eval_time: 9m}
+      - {alertname: PortolanStrayCopies, eval_time: 12m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, member: fra},
+          exp_annotations: {summary: "Member fra has copies that nothing places there.", runbook_url: deploy/prometheus/runbooks/PortolanStrayCopies.md}}]}
+  - interval: 1m
+    input_series:
       - {series: 'portolan_unplaced_replicas{job="portolan",instance="a",namespace="shop"}', values: 3x20}
       - {series: 'portolan_unplaced_replicas{job="portolan",instance="a",namespace="blog"}', values: 0x20}
     alert_rule_test:

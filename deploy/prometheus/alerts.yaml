@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: "The agent in member {{ $labels.member }} has stopped."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanAgentDown.md'
+      - alert: PortolanStrayCopies
+        expr: max by (job, member) (portolan_member_stray_copies) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.member }} has copies that nothing places there."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanStrayCopies.md'
       - alert: PortolanReplicasUnplaced
         expr: max by (job, namespace) (portolan_unplaced_replicas) > 0
         for: 10m

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
@@ -42,6 +43,9 @@ public final class ManagedMetadata {
 
     /** Annotation: the revision of the template that was applied. */
     public static final String REVISION = "portolan.dev/revision";
+
+    /** Annotation: the UID of the template. Only a cause that names it removes the copy. */
+    public static final String TEMPLATE_UID = "portolan.dev/template-uid";
 
     /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
     public static final String SHARE = "portolan.dev/share";
@@ -162,6 +166,22 @@ public final class ManagedMetadata {
         return numericAnnotation(object, REVISION).map(Revision::new);
     }
 
+    /** Returns the template from which a copy was made. */
+    public static TemplateRef templateOf(ResourceKey key, Document copy) {
+        return TemplateRef.of(key, copy.text("metadata", "annotations", TEMPLATE_UID));
+    }
+
+    /**
+     * Returns true if a copy was written from this manifest, and not for an earlier template with
+     * the same content.
+     */
+    public static boolean isWrittenFrom(Document copy, Document manifest) {
+        String uid = manifest.text("metadata", "annotations", TEMPLATE_UID);
+        return contentDigest(copy).equals(contentDigest(manifest))
+                && (uid.isEmpty()
+                        || uid.equals(copy.text("metadata", "annotations", TEMPLATE_UID)));
+    }
+
     /** Returns true if override rules changed the copy. */
     public static boolean isOverridden(Document copy) {
         return copy.has("metadata", "annotations", OVERRIDES);
@@ -202,7 +222,16 @@ public final class ManagedMetadata {
     public static void putRemoval(Document copy, ObjectNode patch) {
         WholeBudget.putRestoration(copy, patch);
         patch.withObject("/metadata/labels").putNull(FEDERATION);
-        List.of(CONTENT_DIGEST, REVISION, SHARE, TERM, KEEP_FOR, OVERRIDES, MUTATED, ROLLING_BACK)
+        List.of(
+                        CONTENT_DIGEST,
+                        REVISION,
+                        TEMPLATE_UID,
+                        SHARE,
+                        TERM,
+                        KEEP_FOR,
+                        OVERRIDES,
+                        MUTATED,
+                        ROLLING_BACK)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 

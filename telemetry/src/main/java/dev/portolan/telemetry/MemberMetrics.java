@@ -23,6 +23,11 @@ final class MemberMetrics {
                     "1 if the member shows no sign of life, which starts a failover.");
     private static final Family SUSPENDED =
             new Family("portolan_member_suspended", "1 if propagation to the member is suspended.");
+    private static final Family STRAYS =
+            new Family(
+                    "portolan_member_stray_copies",
+                    "Copies that nothing places in the member and no recorded cause removes, up to"
+                            + " 500.");
     private static final Family AGENT_READY =
             new Family(
                     "portolan_member_agent_ready", "1 if the member's agent renews its heartbeat.");
@@ -56,6 +61,7 @@ final class MemberMetrics {
         Labels labels = Labels.of("member", member.name().value());
         samples.add(READY, labels, member.isReady());
         samples.add(SUSPENDED, labels, member.spec().suspend());
+        samples.add(STRAYS, labels, member.status().strays().size());
         samples.add(LOST, labels, member.wasEverReady() && member.lostSince().isPresent());
         member.condition(MemberCluster.AGENT_READY)
                 .filter(condition -> !condition.reason().equals("NoAgent"))

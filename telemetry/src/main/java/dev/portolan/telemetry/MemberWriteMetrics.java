@@ -3,6 +3,7 @@ package dev.portolan.telemetry;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 
@@ -13,6 +14,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Counts and times the leader's writes to member clusters. Thread-safe. */
 final class MemberWriteMetrics implements MemberWriteObserver {
@@ -27,6 +29,7 @@ final class MemberWriteMetrics implements MemberWriteObserver {
     MemberWriteMetrics(MeterRegistry registry, MemberWriteObserver next) {
         this.registry = registry;
         this.next = next;
+        Stream.of(RemovalCause.Reason.values()).forEach(reason -> removals(reason).increment(0));
         this.releases =
                 Counter.builder("portolan.member.releases")
                         .description(
@@ -56,6 +59,18 @@ final class MemberWriteMetrics implements MemberWriteObserver {
             counters.writes().increment();
             sample.stop(duration);
         }
+    }
+
+    @Override
+    public void onRemoved(RemovalCause cause) {
+        removals(cause.reason()).increment();
+    }
+
+    private Counter removals(RemovalCause.Reason reason) {
+        return Counter.builder("portolan.member.removals")
+                .description("Deletions and scale-downs in members, by their recorded cause.")
+                .tag("cause", reason.name())
+                .register(registry);
     }
 
     /** Removes the counters of the members that have left the federation. */

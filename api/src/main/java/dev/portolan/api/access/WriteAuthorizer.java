@@ -58,6 +58,7 @@ public final class WriteAuthorizer {
     private static final Set<ResourceType> SYSTEM_OWNED_TYPES =
             Set.of(
                     ResourceType.PLACEMENTS,
+                    ResourceType.REMOVALS,
                     ResourceType.ROLLOUTS,
                     ResourceType.MEMBER_SERVICES,
                     ResourceType.SERVICE_IMPORTS);

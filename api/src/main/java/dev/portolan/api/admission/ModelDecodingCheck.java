@@ -4,6 +4,7 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.control.ControlState;
 import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.object.ObjectFields;
@@ -52,6 +53,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     Map.entry(ResourceType.CLUSTER_OVERRIDE_POLICIES, OverridePolicy::read),
                     Map.entry(ResourceType.PLACEMENT_QUOTAS, PolicyLimits::checkQuota),
                     Map.entry(ResourceType.PLACEMENTS, Placement::read),
+                    Map.entry(ResourceType.REMOVALS, Removal::read),
                     Map.entry(ResourceType.ROLLOUTS, Rollout::read),
                     Map.entry(ResourceType.MEMBER_SERVICES, MemberService::read),
                     Map.entry(ResourceType.REPLICATION_POLICIES, ReplicationPolicy::read),

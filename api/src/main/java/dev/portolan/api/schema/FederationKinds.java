@@ -29,6 +29,7 @@ final class FederationKinds {
                     "prometheusservers",
                     "imagepolicies",
                     "placements",
+                    "removals",
                     "rollouts",
                     "memberservices",
                     "replicationpolicies",

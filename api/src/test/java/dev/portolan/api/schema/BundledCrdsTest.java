@@ -10,6 +10,7 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.model.cluster.AlertPolicy;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.control.ControlState;
 import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.placement.Placement;
@@ -98,6 +99,7 @@ class BundledCrdsTest {
                 Arguments.of("protectedapplications", "status", ProtectedApplication.Status.class),
                 Arguments.of("backuplocations", "spec", BackupLocation.Spec.class),
                 Arguments.of("backuplocations", "status", BackupLocation.Status.class),
+                Arguments.of("removals", "spec", Removal.class),
                 Arguments.of("volumebackups", "status", VolumeBackup.Status.class),
                 Arguments.of("retainedcopies", "spec", RetainedCopy.Spec.class),
                 Arguments.of("retainedcopies", "status", RetainedCopy.Status.class),

@@ -246,6 +246,66 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** The command line acts with its user's own credentials, and is no control loop. */
+    @Test
+    void onlyTheRemovalGateDeletesInMembersOrWritesCopies() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("RemovalGate")
+                .and()
+                .doNotHaveSimpleName("MemberConnection")
+                .and()
+                .resideOutsideOfPackage(packagesOf("cli"))
+                .should()
+                .accessTargetWhere(
+                        describe(
+                                "an object in a member is deleted, or a copy is applied",
+                                access ->
+                                        access.getTargetOwner()
+                                                        .getSimpleName()
+                                                        .equals("MemberConnection")
+                                                && (access.getName().startsWith("delete")
+                                                        || access.getTarget()
+                                                                .getFullName()
+                                                                .matches(
+                                                                        ".*\\.apply\\(.*Optional.*"))))
+                .because("every removal needs a recorded cause")
+                .check(CLASSES);
+    }
+
+    @Test
+    void noControlLoopSendsRequestsOfItsOwnToMembers() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        packagesOf("propagation"),
+                        packagesOf("replication.controller"),
+                        packagesOf("replication.view"))
+                .or()
+                .implement("dev.portolan.controller.Reconciler")
+                .and()
+                .doNotHaveSimpleName("TemplateDryRun")
+                .and()
+                .doNotHaveSimpleName("TokenRenewal")
+                .should()
+                .accessTargetWhere(
+                        describe(
+                                "a raw request is sent",
+                                access ->
+                                        access.getTargetOwner()
+                                                        .getPackageName()
+                                                        .startsWith("io.fabric8")
+                                                || (Set.of("MemberApi", "MemberLink")
+                                                                .contains(
+                                                                        access.getTargetOwner()
+                                                                                .getSimpleName())
+                                                        && access.getName().startsWith("send"))))
+                .because(
+                        "it would bypass the RemovalGate; a dry run and a token request change no"
+                                + " object")
+                .check(CLASSES);
+    }
+
     @Test
     void reconcilersHaveNoThreadOrSleep() {
         noClasses()

@@ -229,6 +229,7 @@ final class FleetModel {
                             List.of(),
                             Optional.empty(),
                             List.of(),
+                            List.of(),
                             Map.of(),
                             List.of())
                     : previous;
@@ -263,6 +264,7 @@ final class FleetModel {
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 List.of(),
                 Map.of(),
                 List.of());

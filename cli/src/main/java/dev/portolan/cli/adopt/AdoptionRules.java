@@ -11,9 +11,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.propagation.apply.StorageClassMap;
 import dev.portolan.propagation.apply.TemplateSanitizer;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.List;
 import java.util.Locale;

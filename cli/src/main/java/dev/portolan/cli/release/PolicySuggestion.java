@@ -12,9 +12,9 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ReleaseDefinitions;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -10,11 +10,11 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -36,11 +36,11 @@ import dev.portolan.members.view.MemberLink;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.propagation.diff.TemplateDryRun;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 import dev.portolan.telemetry.AdmissionMetrics;
 import dev.portolan.xds.XdsServer;
 

@@ -314,27 +314,30 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * @see dev.portolan.model.cluster.MemberPort#delete
+     * Deletes an object, fenced like an apply. Control loops call this only through their gate for
+     * removals.
+     *
+     * @return false if it was gone or terminating already
      */
-    public void delete(ResourceKey key, Term term, WriteGuard guard) {
-        var _ =
-                change(
+    public boolean delete(ResourceKey key, Term term, WriteGuard guard) {
+        return change(
                         key,
                         Optional.empty(),
                         term,
                         guard,
-                        (path, live) -> sendDelete(path, live, "Background"));
+                        (path, live) -> sendDelete(path, live, "Background"))
+                .isPresent();
     }
 
     /** Deletes an object like {@link #delete}, but leaves the objects that it owns. */
-    public void deleteAndOrphan(ResourceKey key, Term term, WriteGuard guard) {
-        var _ =
-                change(
+    public boolean deleteAndOrphan(ResourceKey key, Term term, WriteGuard guard) {
+        return change(
                         key,
                         Optional.empty(),
                         term,
                         guard,
-                        (path, live) -> sendDelete(path, live, "Orphan"));
+                        (path, live) -> sendDelete(path, live, "Orphan"))
+                .isPresent();
     }
 
     /**

@@ -136,6 +136,8 @@ public record MemberCluster(
      *     allowed
      * @param appliedTypes the resource types that may have been propagated to the member, beyond
      *     those that are always watched, each as {@code plural.group}
+     * @param strays at most {@link #MAX_STRAYS} copies that nothing places in the member, and that
+     *     no {@link Removal} covers
      * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen;
      *     see {@link #UNLISTED}
      * @param alerts the firing alerts, by the name of their policy
@@ -157,6 +159,7 @@ public record MemberCluster(
             List<NodePool> nodePools,
             Optional<Map<String, Integer>> adoptable,
             List<String> appliedTypes,
+            List<TemplateRef> strays,
             Map<String, List<String>> volumeClaims,
             List<MemberAlert> alerts) {
         /**
@@ -164,6 +167,8 @@ public record MemberCluster(
          * list.
          */
         public static final String UNLISTED = "*";
+
+        public static final int MAX_STRAYS = 500;
 
         public static final Status UNKNOWN =
                 new Status(
@@ -183,6 +188,7 @@ public record MemberCluster(
                         List.of(),
                         Optional.empty(),
                         List.of(),
+                        List.of(),
                         Map.of(),
                         List.of());
 
@@ -198,6 +204,7 @@ public record MemberCluster(
             nodePools = List.copyOf(nodePools);
             adoptable = adoptable == null ? Optional.empty() : adoptable.map(Map::copyOf);
             appliedTypes = List.copyOf(appliedTypes);
+            strays = List.copyOf(strays);
             volumeClaims = ImmutableCopy.of(volumeClaims);
             alerts = List.copyOf(alerts);
         }

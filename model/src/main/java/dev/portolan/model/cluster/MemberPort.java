@@ -49,7 +49,7 @@ public interface MemberPort {
     Document apply(ClusterName member, Document object, Term term);
 
     /** Deletes an object if it exists, with the same fencing as {@link #apply}. */
-    void delete(ClusterName member, ResourceKey key, Term term);
+    void delete(ClusterName member, ResourceKey key, RemovalCause cause, Term term);
 
     /**
      * Returns a member's objects as a watch last saw them, without a request. They may be out of

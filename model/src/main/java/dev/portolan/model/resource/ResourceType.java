@@ -96,6 +96,7 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType RESOURCE_INTERPRETERS =
             new ResourceType(PORTOLAN_GROUP, "resourceinterpreters");
     public static final ResourceType PLACEMENTS = new ResourceType(PORTOLAN_GROUP, "placements");
+    public static final ResourceType REMOVALS = new ResourceType(PORTOLAN_GROUP, "removals");
     public static final ResourceType ROLLOUTS = new ResourceType(PORTOLAN_GROUP, "rollouts");
     public static final ResourceType ALERT_POLICIES =
             new ResourceType(PORTOLAN_GROUP, "alertpolicies");

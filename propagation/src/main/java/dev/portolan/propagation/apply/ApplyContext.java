@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param liveObjects the member's objects that this federation manages
  * @param replicaCounts the replica counts of each workload in all Ready members
  * @param adoption the objects that may be taken over
- * @param controls the controls under which {@link ControlledPlanner} revises the plan
+ * @param controls the controls that every write must pass
  */
 @RecordBuilder
 public record ApplyContext(

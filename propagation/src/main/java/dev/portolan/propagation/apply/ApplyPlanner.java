@@ -1,10 +1,7 @@
 package dev.portolan.propagation.apply;
 
-import com.google.common.collect.Sets;
-
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
@@ -17,13 +14,11 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * Compares the desired state of one object with its copy in a member cluster, and plans an apply or
@@ -52,7 +47,10 @@ final class ApplyPlanner {
         }
     }
 
-    static final String IN_USE = "is kept while a pod or a retained revision in the member uses it";
+    static final CopyPlan.Wait IN_USE =
+            new CopyPlan.Wait(
+                    "is kept while a pod or a retained revision in the member uses it",
+                    /* needsTimer= */ false);
 
     private final FederationUid federation;
     private final OverrideBudget budget;
@@ -61,13 +59,7 @@ final class ApplyPlanner {
     private final ResourceKey key;
     private final ApplyContext context;
     private final Optional<Document> live;
-
-    private Optional<CopyPlan.Apply> apply = Optional.empty();
-    private boolean deletes;
-    private Optional<ControlFinding> finding = Optional.empty();
-    private Optional<String> waiting = Optional.empty();
-    private Optional<Set<String>> newDriftBaseline = Optional.empty();
-    private final Set<DependencyHold> holds = EnumSet.noneOf(DependencyHold.class);
+    private final WriteControls controls;
 
     ApplyPlanner(
             FederationUid federation, OverrideBudget budget, CopyAdmission admission, Input input) {
@@ -78,76 +70,126 @@ final class ApplyPlanner {
         key = input.key();
         context = input.context();
         live = input.live();
+        controls = new WriteControls(input);
     }
 
     CopyPlan plan() {
-        boolean isPlacedHere = context.isPlacedHere(key);
-        if (!isPlacedHere) {
-            budget.release(key);
+        CopyPlan plan = context.isPlacedHere(key) ? planPlaced() : planUnplaced();
+        return controls.holdsDependencies() ? plan.holding(DependencyHold.SUSPENDED) : plan;
+    }
+
+    private CopyPlan planPlaced() {
+        CopyPlan content =
+                planDerived()
+                        .or(() -> withDesired(desired -> Optional.of(planContent(desired))))
+                        .orElseThrow();
+        return live.filter(_ -> !content.deletes())
+                .flatMap(copy ->
+                        controls.updateMark(copy)
+                                .or(() ->
+                                        content.writes()
+                                                ? Optional.empty()
+                                                : controls.recordBaseline(copy)))
+                .map(content::precededBy)
+                .orElse(content);
+    }
+
+    private CopyPlan planContent(DesiredObject desired) {
+        return planReplacement(desired)
+                .or(() -> reasonNotToApply(desired).map(CopyPlan::waitFor))
+                .orElseGet(() -> planManifest(desired, replicasToRun(desired)));
+    }
+
+    private CopyPlan planUnplaced() {
+        budget.release(key);
+        return planDerived()
+                .or(this::planPrerequisite)
+                .or(() -> live.map(this::planUnplacedCopy))
+                .or(() -> hasOrphanedPods() ? withDesired(this::planDeparture) : Optional.empty())
+                .orElse(CopyPlan.NOTHING);
+    }
+
+    /** A copy stays as it is, unless the {@link RemovalRule} finds a cause. */
+    private CopyPlan planUnplacedCopy(Document copy) {
+        Optional<CopyPlan.Delete> removal = RemovalRule.ofUnplaced(key, copy, context);
+        Optional<CopyPlan.Apply> release =
+                controls.releaseIfKept(copy)
+                        .filter(_ ->
+                                removal.isPresent() || context.desiredState().templateExists(key));
+        if (release.isPresent()) {
+            return controls.plan(release.get());
         }
-        context.desiredState()
-                .byKey()
-                .find(key)
-                .filter(_ -> isPlacedHere || live.isPresent() || hasOrphanedPods())
-                .ifPresent(this::planIsolated);
-        if (!isPlacedHere && context.desiredState().isPrerequisite(key, context.member())) {
-            context.desiredState()
-                    .templates()
-                    .apply(key)
-                    .filter(this::isNeededAsPrerequisite)
-                    .ifPresent(template ->
-                            applyIfChanged(new DesiredObject(template, 0, Map.of()), 0));
-        }
-        Document derived = context.derivedObjects().get(key);
-        if (derived != null) {
-            applyIfChanged(derived);
-        } else if (!isPlacedHere && waiting.isEmpty()) {
-            live.ifPresent(this::planOrphan);
-        }
-        return new CopyPlan(apply, deletes, waiting, newDriftBaseline, finding, holds);
+        return removal.isEmpty()
+                ? reasonToKeep(copy).map(CopyPlan::of).orElse(RemovalRule.STRAY)
+                : withDesired(this::planDeparture)
+                        .orElseGet(() -> planRemoval(copy, removal.get()));
+    }
+
+    private Optional<CopyPlan> planDerived() {
+        return Optional.ofNullable(context.derivedObjects().get(key))
+                .map(manifest -> controls.plan(CopyDifference.of(manifest, input)));
+    }
+
+    private Optional<CopyPlan> planPrerequisite() {
+        return Optional.of(key)
+                .filter(_ -> context.desiredState().isPrerequisite(key, context.member()))
+                .flatMap(context.desiredState().templates())
+                .filter(this::isNeededAsPrerequisite)
+                .map(template -> planManifest(new DesiredObject(template, 0, Map.of()), 0))
+                .map(plan -> live.flatMap(this::reasonToKeep).map(plan::thenWaiting).orElse(plan));
     }
 
     /**
-     * If planning fails, or the object's namespace exceeds its share of the leader's memory, the
-     * object waits. Its copy stays, and its Placement shows the reason.
+     * Plans with the member's version of the object, if a Placement has one. If that fails, or the
+     * namespace exceeds its share of the leader's memory, the object waits.
      */
-    private void planIsolated(DesiredObject desired) {
-        if (context.desiredState().holds().oversized().contains(key.namespace())) {
-            waitFor(NamespaceHolds.OVERSIZED_MESSAGE);
-            return;
-        }
-        try {
-            planDesired(desired.in(context.member()));
-        } catch (OverrideFailure e) {
-            holds.add(DependencyHold.OVERRIDE_FAILS);
-            waitFor(String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
-            apply = Optional.empty();
-            waitFor("is set aside: " + e);
-        }
+    private Optional<CopyPlan> withDesired(Function<DesiredObject, Optional<CopyPlan>> planner) {
+        return context.desiredState()
+                .byKey()
+                .find(key)
+                .flatMap(desired -> {
+                    if (context.desiredState().holds().oversized().contains(key.namespace())) {
+                        return Optional.of(CopyPlan.waitFor(NamespaceHolds.OVERSIZED_MESSAGE));
+                    }
+                    try {
+                        return planner.apply(desired.in(context.member()));
+                    } catch (RuntimeException e) {
+                        return Optional.of(CopyPlan.waitFor("is set aside: " + e));
+                    }
+                });
     }
 
-    private void planDesired(DesiredObject desired) {
-        int replicas =
-                desired.isWorkload()
-                        ? WorkloadMoveRule.replicasToRun(desired, context.member(), replicaCounts())
-                        : 0;
-        if (live.filter(copy -> JobRunOnceRule.isObsolete(key, copy, context)).isPresent()) {
-            deletes = true;
-            waitFor(
-                    "replaces an earlier "
-                            + desired.template().content().kind()
-                            + " of the same name");
-        } else if (context.isPlacedHere(key)) {
-            reasonNotToApply(desired)
-                    .ifPresentOrElse(this::waitFor, () -> applyIfChanged(desired, replicas));
-        } else if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
-            holds.add(DependencyHold.DRAINING);
-            waitFor("will be removed when its replicas in other members are ready");
-            applyIfChanged(desired, replicas);
-        } else if (hasOrphanedPods()) {
-            planOrphanedPods(desired);
+    private Optional<CopyPlan> planReplacement(DesiredObject desired) {
+        return live.filter(copy -> JobRunOnceRule.isObsolete(key, copy, context))
+                .flatMap(copy -> RemovalRule.ofEarlierTemplate(key, copy, context))
+                .map(delete ->
+                        controls.plan(delete)
+                                .thenWaiting(
+                                        new CopyPlan.Wait(
+                                                "replaces an earlier "
+                                                        + desired.template().content().kind()
+                                                        + " of the same name")));
+    }
+
+    /** Plans the pods in a member without a share; empty once the copy may go. */
+    private Optional<CopyPlan> planDeparture(DesiredObject desired) {
+        int replicas = replicasToRun(desired);
+        if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
+            return Optional.of(
+                    planManifest(desired, replicas)
+                            .thenWaiting(
+                                    new CopyPlan.Wait(
+                                            "will be removed when its replicas in other members are"
+                                                    + " ready"))
+                            .holding(DependencyHold.DRAINING));
         }
+        return planReplacement(desired).or(() -> planOrphanedPods(desired));
+    }
+
+    private int replicasToRun(DesiredObject desired) {
+        return desired.isWorkload()
+                ? WorkloadMoveRule.replicasToRun(desired, context.member(), replicaCounts())
+                : 0;
     }
 
     private boolean hasOrphanedPods() {
@@ -159,26 +201,22 @@ final class ApplyPlanner {
      * Plans the pods that an earlier workload of the same name has left in a member without a
      * share. A copy without replicas adopts them, and then goes like any that is no longer placed.
      */
-    private void planOrphanedPods(DesiredObject desired) {
-        if (live.filter(copy -> copy.at("spec", "replicas").asInt(1) > 0).isPresent()) {
-            return;
+    private Optional<CopyPlan> planOrphanedPods(DesiredObject desired) {
+        if (!hasOrphanedPods()
+                || live.filter(copy -> copy.at("spec", "replicas").asInt(1) > 0).isPresent()) {
+            return Optional.empty();
         }
-        Optional<String> obstacle = live.isEmpty() ? reasonToLeavePods(desired) : Optional.empty();
-        waitFor(obstacle.orElse("will be removed when it has adopted its orphaned pods"));
-        finding =
-                obstacle.map(
-                        reason -> new ControlFinding(ControlFinding.Kind.PodsOrphaned, reason));
-        if (live.isEmpty() && obstacle.isEmpty()) {
-            applyIfChanged(desired, 0);
-            if (key.type().equals(ResourceType.STATEFUL_SETS)) {
-                apply =
-                        apply.map(write ->
-                                write.with(
-                                        ClaimRetention.stoppedManifest(write.body(), federation),
-                                        write.reason(),
-                                        write.ignored()));
-            }
-        }
+        CopyPlan adoption =
+                live.isPresent()
+                        ? CopyPlan.NOTHING
+                        : reasonToLeavePods(desired)
+                                .map(reason ->
+                                        CopyPlan.waitFor(ControlFinding.Kind.PodsOrphaned, reason))
+                                .orElseGet(() -> planManifest(desired, 0));
+        return Optional.of(
+                adoption.thenWaiting(
+                        new CopyPlan.Wait(
+                                "will be removed when it has adopted its orphaned pods")));
     }
 
     private Optional<String> reasonToLeavePods(DesiredObject desired) {
@@ -234,13 +272,13 @@ final class ApplyPlanner {
                 : CustomKindRule.isUnserved(ResourceType.parse(key.name()), context);
     }
 
-    private void applyIfChanged(DesiredObject desired, int replicas) {
+    private CopyPlan planManifest(DesiredObject desired, int replicas) {
         // With unknown overrides, writing the bare template would restart the pods just before the
         // next decision.
         if (desired.pins().isHeld()
                 || (desired.overrides().unknown()
                         && live.filter(ManagedMetadata::isOverridden).isPresent())) {
-            return;
+            return CopyPlan.NOTHING;
         }
         // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
         // digest and causes no apply.
@@ -254,33 +292,54 @@ final class ApplyPlanner {
                                         desired, context.member(), manifestReplicas, copy))
                         .orElse(desired);
         try {
-            applyIfChanged(render(numbered, manifestReplicas));
-            Optional<DesiredObject> newest =
-                    apply.flatMap(_ -> context.desiredState().byKey().find(key));
-            if (newest.isPresent()
-                    && (replicas > 0 || context.isPlacedHere(key))
-                    && PodLimits.outgrowsReservation(newest.get(), context.cluster(), live)) {
-                holds.add(DependencyHold.OVERRIDE_FAILS);
-                waitFor(PodLimits.UNRESERVED);
-                keepLastCopy(desired, replicas);
-            } else if (apply.isPresent() && changesRevokedCopy(numbered)) {
-                finding =
-                        Optional.of(
-                                new ControlFinding(
-                                        ControlFinding.Kind.Suspended, SuspensionRule.REVOKED));
-                waitFor(SuspensionRule.REVOKED);
-                keepLastCopy(desired, replicas);
-            } else if (newest.filter(PodLimits::awaitsScaleUp).isPresent()
-                    && live.filter(copy -> !isMadeFrom(numbered, copy)).isPresent()) {
-                waitFor(PodLimits.UNDECIDED);
-                keepLastCopy(desired, replicas);
-            } else if (apply.isPresent() && desired.overrides().hasRules()) {
-                admit(numbered, apply.get().body());
-            }
+            Document manifest = render(numbered, manifestReplicas);
+            boolean onlyAdoptsPods =
+                    replicas == 0
+                            && !context.isPlacedHere(key)
+                            && key.type().equals(ResourceType.STATEFUL_SETS);
+            var difference =
+                    CopyDifference.of(
+                            onlyAdoptsPods
+                                    ? ClaimRetention.stoppedManifest(manifest, federation)
+                                    : manifest,
+                            input);
+            return difference
+                    .write()
+                    .flatMap(_ -> planRefusal(numbered, replicas, manifest))
+                    .orElseGet(() -> controls.plan(difference));
         } catch (OverrideFailure e) {
-            keepLastCopy(desired, replicas);
-            throw e;
+            return keepLastCopy(desired, replicas, String.valueOf(e.getMessage()))
+                    .holding(DependencyHold.OVERRIDE_FAILS);
         }
+    }
+
+    /** Returns the plan for a manifest that the member must not get; empty if it may. */
+    private Optional<CopyPlan> planRefusal(DesiredObject desired, int replicas, Document manifest) {
+        Optional<DesiredObject> newest = context.desiredState().byKey().find(key);
+        if (newest.isPresent()
+                && (replicas > 0 || context.isPlacedHere(key))
+                && PodLimits.outgrowsReservation(newest.get(), context.cluster(), live)) {
+            return Optional.of(
+                    keepLastCopy(desired, replicas, PodLimits.UNRESERVED)
+                            .holding(DependencyHold.OVERRIDE_FAILS));
+        }
+        if (changesRevokedCopy(desired)) {
+            return Optional.of(
+                    keepLastCopy(desired, replicas, SuspensionRule.REVOKED)
+                            .reporting(
+                                    Optional.of(
+                                            new ControlFinding(
+                                                    ControlFinding.Kind.Suspended,
+                                                    SuspensionRule.REVOKED))));
+        }
+        if (newest.filter(PodLimits::awaitsScaleUp).isPresent()
+                && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent()) {
+            return Optional.of(keepLastCopy(desired, replicas, PodLimits.UNDECIDED));
+        }
+        if (desired.overrides().hasRules()) {
+            admit(desired, manifest);
+        }
+        return Optional.empty();
     }
 
     /**
@@ -288,18 +347,21 @@ final class ApplyPlanner {
      * they must not carry new content.
      */
     private boolean changesRevokedCopy(DesiredObject desired) {
-        PropagationControls controls = context.controls();
+
         boolean isRevoked =
                 context.isPlacedHere(key)
-                        ? desired.isProtected() && controls.isRevoked(key, context.member())
-                        : desired.isWorkload() && controls.isForbidden(key, context.member());
+                        ? desired.isProtected()
+                                && context.controls().isRevoked(key, context.member())
+                        : desired.isWorkload()
+                                && context.controls().isForbidden(key, context.member());
         return isRevoked && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent();
     }
 
-    private void keepLastCopy(DesiredObject desired, int replicas) {
-        apply =
-                live.flatMap(
-                        copy -> LastCopyRule.plan(desired, replicas, copy, context, federation));
+    private CopyPlan keepLastCopy(DesiredObject desired, int replicas, String reason) {
+        return live.flatMap(copy -> LastCopyRule.plan(desired, replicas, copy, context, federation))
+                .map(apply -> controls.plan(CopyDifference.keepingIgnoredFields(apply, context)))
+                .orElse(CopyPlan.NOTHING)
+                .thenWaiting(new CopyPlan.Wait(reason));
     }
 
     /** Repeats the checks of a write, which knew only the members and policies of its time. */
@@ -345,107 +407,54 @@ final class ApplyPlanner {
         return rendered.body();
     }
 
-    private void applyIfChanged(Document body) {
-        List<String> path = context.desiredState().replicasPath(key.type());
-        boolean autoscaled =
-                context.facts().autoscalers().containsKey(key)
-                        && body.at(path.toArray(String[]::new)).asInt() > 0;
-        var write =
-                new CopyPlan.Apply(
-                        key,
-                        body,
-                        CopyPlan.Apply.NEW,
-                        live,
-                        autoscaled,
-                        path,
-                        List.of(),
-                        CopyPlan.Verb.APPLY);
-        apply =
-                live.isEmpty()
-                        ? Optional.of(
-                                write.with(
-                                        BudgetShare.atCreation(key, body, context.desiredState()),
-                                        CopyPlan.Apply.NEW,
-                                        List.of()))
-                        : reasonToApply(body, live.get(), write.autoscaledField())
-                                .map(reason -> write.with(body, reason, List.of()));
+    private CopyPlan planRemoval(Document copy, CopyPlan.Delete delete) {
+        Optional<CopyPlan.Wait> wait = reasonToKeep(copy);
+        if (wait.isPresent()) {
+            return CopyPlan.of(wait.get());
+        }
+        // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
+        return ClaimRetention.forbidsDelete(key, copy, context)
+                ? ClaimRetention.planStop(key, copy, context, federation)
+                        .map(controls::plan)
+                        .orElse(CopyPlan.NOTHING)
+                        .thenWaiting(new CopyPlan.Wait(ClaimRetention.REASON))
+                : controls.plan(delete);
     }
 
-    /**
-     * Returns a reason if the manifest has changed or the live object has drifted from it. A new
-     * leader has no drift baseline, so it ignores only the zero values that API servers drop, and
-     * the {@link MutationMark}.
-     */
-    private Optional<String> reasonToApply(
-            Document body, Document copy, Optional<String> autoscaled) {
-        if (!ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(body))) {
-            return Optional.of(CopyPlan.Apply.CHANGED);
-        }
-        if (Stream.of(body, copy)
-                .anyMatch(object -> context.desiredState().needsConversion(key.type(), object))) {
-            return Optional.empty(); // The fields of different versions cannot be compared.
-        }
-        finding =
-                Optional.of(Placeholders.filledPaths(body, copy))
-                        .filter(paths -> !paths.isEmpty())
-                        .map(paths ->
-                                new ControlFinding(
-                                        ControlFinding.Kind.FilledByMember,
-                                        "keeps the member's value at %s, which the template leaves empty"
-                                                .formatted(ControlledPlanner.describe(paths))));
-        Set<String> drift = DriftDetector.differingPaths(body, copy);
-        if (input.driftBaseline().isEmpty() && !drift.isEmpty()) {
-            newDriftBaseline =
-                    Optional.of(
-                            Set.copyOf(
-                                    Sets.union(
-                                            DriftDetector.droppedZeroPaths(body, copy),
-                                            context.reportsDrift(key)
-                                                    ? MutationMark.of(copy)
-                                                    : Set.of())));
-        }
-        DriftDetector.removeExcused(
-                drift, key, newDriftBaseline.or(input::driftBaseline).orElse(Set.of()), autoscaled);
-        return drift.isEmpty()
-                ? Optional.empty()
-                : Optional.of("was changed in the member at " + String.join(", ", drift));
-    }
-
-    /** Plans a copy that is no longer placed on this member. */
-    private void planOrphan(Document copy) {
+    /** Returns the reason why a copy stays even if a cause removes it. */
+    private Optional<CopyPlan.Wait> reasonToKeep(Document copy) {
         if (context.desiredState().holds().unreadable().contains(key.namespace())) {
-            waitFor(NamespaceHolds.UNREADABLE_MESSAGE);
-        } else if (ClaimRetention.forbidsDelete(key, copy, context)) {
-            // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
-            waitFor(ClaimRetention.REASON);
-            apply = ClaimRetention.planStop(key, copy, context, federation);
-        } else {
-            waiting = reasonToKeepOrphan(copy);
-            deletes = waiting.isEmpty();
+            return Optional.of(new CopyPlan.Wait(NamespaceHolds.UNREADABLE_MESSAGE));
         }
-    }
-
-    private Optional<String> reasonToKeepOrphan(Document copy) {
         if (ManagedMetadata.isShared(key)) {
             return Optional.of(
-                    "is not deleted, because other users of the member may depend on it");
+                    new CopyPlan.Wait(
+                            "is not deleted, because other users of the member may depend on it"));
         }
         if (key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
-            return Optional.of("is not deleted, because all objects of its kind would go with it");
+            return Optional.of(
+                    new CopyPlan.Wait(
+                            "is not deleted, because all objects of its kind would go with it"));
         }
         if (ManagedMetadata.isImport(copy)) {
             // A stale EndpointSlice would send traffic to pods that are gone.
             return Optional.empty();
         }
         if (JobRunOnceRule.isRetained(key, copy, context)) {
-            return Optional.of("has finished and stays until the " + copy.kind() + " is deleted");
+            return Optional.of(
+                    new CopyPlan.Wait(
+                            "has finished and stays until the " + copy.kind() + " is deleted"));
         }
         boolean hasTemplate = context.desiredState().templateExists(key);
         if (key.type().equals(ResourceType.VOLUME_CLAIMS) && hasTemplate) {
-            return Optional.of("keeps its data until the claim is deleted from the federation");
+            return Optional.of(
+                    new CopyPlan.Wait(
+                            "keeps its data until the claim is deleted from the federation"));
         }
         if (key.type().equals(ResourceType.VOLUMES) && hasTemplate) {
-            return Optional.of("keeps its data until the volume is deleted from the federation");
+            return Optional.of(
+                    new CopyPlan.Wait(
+                            "keeps its data until the volume is deleted from the federation"));
         }
         if (context.isDependencyInUse(key)) {
             return Optional.of(IN_USE);
@@ -453,17 +462,15 @@ final class ApplyPlanner {
         if (!DesiredObject.isWorkload(key.type())
                 && !context.replicaCounts().containsKey(key)
                 && input.namespaceHolds().contains(DependencyHold.DRAINING)) {
-            return Optional.of("is kept until the workloads of its namespace have moved");
+            return Optional.of(
+                    new CopyPlan.Wait("is kept until the workloads of its namespace have moved"));
         }
         if (Placement.CONFIGURATION_TYPES.contains(key.type())
                 && hasTemplate
                 && input.namespaceHolds().contains(DependencyHold.OVERRIDE_FAILS)) {
-            return Optional.of("is kept while an override in its namespace fails");
+            return Optional.of(
+                    new CopyPlan.Wait("is kept while an override in its namespace fails"));
         }
         return Optional.empty();
-    }
-
-    private void waitFor(String reason) {
-        waiting = Optional.of(reason);
     }
 }

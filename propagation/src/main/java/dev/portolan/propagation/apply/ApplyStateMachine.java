@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
@@ -64,7 +65,7 @@ public final class ApplyStateMachine {
      */
     public record Patched(CopyPlan.Apply patch, Optional<Document> live) implements Result {}
 
-    public record Deleted() implements Result {}
+    public record Deleted(RemovalCause cause) implements Result {}
 
     /**
      * @param isInvalid whether the member's validation has refused the manifest
@@ -95,11 +96,7 @@ public final class ApplyStateMachine {
                         .map(write -> observed.withLiveObject(key, write.live()))
                         .orElse(observed);
         var input = new ApplyPlanner.Input(key, context, state.driftBaseline(), namespaceHolds);
-        CopyPlan plan =
-                new ControlledPlanner(
-                                input,
-                                new ApplyPlanner(federation, budget, admission, input).plan())
-                        .revise();
+        CopyPlan plan = new ApplyPlanner(federation, budget, admission, input).plan();
 
         // An empty baseline makes later differences drift, even if they look like a dropped zero
         // value.
@@ -143,7 +140,9 @@ public final class ApplyStateMachine {
                         plan.holds(),
                         autoscaler,
                         repairs),
-                backsOff ? plan.withoutWrite() : plan);
+                backsOff
+                        ? plan.precededBy(new CopyPlan.Wait(failure.orElseThrow().message()))
+                        : plan);
     }
 
     /**
@@ -156,8 +155,7 @@ public final class ApplyStateMachine {
                                 && !SuspensionRule.isFencing(apply, context))
                 .map(apply ->
                         apply.cached()
-                                .map(ManagedMetadata::contentDigest)
-                                .map(ManagedMetadata.contentDigest(apply.body())::equals)
+                                .map(copy -> ManagedMetadata.isWrittenFrom(copy, apply.body()))
                                 .orElse(before.driftBaseline().isPresent()))
                 .orElse(false);
     }
@@ -202,24 +200,27 @@ public final class ApplyStateMachine {
     }
 
     /**
-     * Returns true if a copy that cannot be updated must be deleted. It would be gone, had its
-     * template not been created again at once, as by {@code kubectl replace --force}. Volumes and
-     * copies that are to be kept are never replaced.
+     * Returns the deletion of a copy that cannot be updated. It would be gone, had its template not
+     * been created again at once, as by {@code kubectl replace --force}. Volumes and copies that
+     * are to be kept are never replaced.
      */
-    public static boolean needsReplacement(
+    public static Optional<CopyPlan.Delete> replacement(
             CopyPlan.Apply apply, Result result, ApplyContext context) {
         ResourceKey key = apply.key();
         DesiredObject desired = context.desiredState().byKey().get(key);
         Document copy = apply.cached().orElse(null);
         return result instanceof Failed failed
-                && failed.isInvalid()
-                && desired != null
-                && copy != null
-                && desired.isNewerThan(copy)
-                && KeepMark.appliesTo(key)
-                && KeepMark.of(copy).isEmpty()
-                && !Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES).contains(key.type())
-                && !ClaimRetention.forbidsDelete(key, copy, context);
+                        && failed.isInvalid()
+                        && desired != null
+                        && copy != null
+                        && desired.isNewerThan(copy)
+                        && KeepMark.appliesTo(key)
+                        && KeepMark.of(copy).isEmpty()
+                        && !Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES)
+                                .contains(key.type())
+                        && !ClaimRetention.forbidsDelete(key, copy, context)
+                ? RemovalRule.ofEarlierTemplate(key, copy, context)
+                : Optional.empty();
     }
 
     /** Returns the state after a write. */
@@ -242,7 +243,7 @@ public final class ApplyStateMachine {
                         apply.cached(),
                         now);
             }
-            case Deleted() ->
+            case Deleted _ ->
                     written(state, Optional.empty(), Optional.empty(), Optional.empty(), now);
             case Failed(String contentDigest, String message, _) -> {
                 int attempts =
@@ -294,7 +295,7 @@ public final class ApplyStateMachine {
             ResourceKey key, CopyState state, ApplyContext context, Instant now) {
         Document copy = context.liveObjects().get(key);
         boolean isUnsettled =
-                state.waiting().filter(reason -> !reason.equals(ApplyPlanner.IN_USE)).isPresent()
+                state.waiting().filter(CopyPlan.Wait::needsTimer).isPresent()
                         || (copy != null && KeepMark.hasFormerOwners(key, copy, context));
         return Stream.of(
                         state.failure().map(Failure::retryAt),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -41,11 +42,6 @@ public final class ClaimRetention {
                 && !deletesClaims(object);
     }
 
-    /** Returns true for a StatefulSet whose claims go with it. */
-    static boolean deletesClaims(ResourceKey key, Document object) {
-        return key.type().equals(ResourceType.STATEFUL_SETS) && deletesClaims(object);
-    }
-
     private static boolean deletesClaims(Document statefulSet) {
         return statefulSet.text("spec", POLICY_FIELD, "whenDeleted").equals("Delete");
     }
@@ -65,12 +61,15 @@ public final class ClaimRetention {
 
     private static boolean mustKeepClaims(ResourceKey key, Document copy, ApplyContext context) {
         return !copy.items("spec", "volumeClaimTemplates").isEmpty()
-                && context.desiredState()
+                && !context.desiredState()
                         .templates()
                         .apply(key)
-                        .or(() -> context.controls().keptDeletion().apply(key))
-                        .filter(template -> deletesClaims(template.content()))
-                        .isEmpty();
+                        .map(template -> deletesClaims(template.content()))
+                        .or(() ->
+                                RemovalRule.recordOf(key, copy, context)
+                                        .flatMap(Removal::deletion)
+                                        .map(Removal.Deletion::withClaims))
+                        .orElse(false);
     }
 
     /** Returns the merge patch that ends a copy's ownership of a claim, if it is an owner. */

@@ -10,6 +10,8 @@ public record ControlFinding(Kind kind, String message) {
     public enum Kind {
         Suspended,
         WaitingToStart,
+        /** Nothing places the copy in its member, and no recorded cause removes it. */
+        StrayCopy,
         Drifted,
         /** The member has filled a value that the manifest leaves empty. */
         FilledByMember,

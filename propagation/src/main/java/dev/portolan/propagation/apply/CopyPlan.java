@@ -1,8 +1,12 @@
 package dev.portolan.propagation.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.AdoptionScope;
+import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -12,31 +16,106 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The write that brings one object in one member cluster to its desired state, or the reason to
- * defer it. It has at most one of {@code apply} and {@code deletes}.
+ * The next step for one object in one member cluster, and the observations that go with it.
  *
+ * @param remainder the reason why a write does not yet bring the object to its desired state
  * @param newDriftBaseline for an object last written by an earlier leader, the differing field
  *     paths that do not count as drift
- * @param finding the write that the propagation controls prevent
+ * @param finding the obstacle to report in an event
  * @param holds the reasons for which the object keeps the dependencies of its namespace
  */
 public record CopyPlan(
-        Optional<Apply> apply,
-        boolean deletes,
-        Optional<String> waiting,
+        Action action,
+        Optional<Wait> remainder,
         Optional<Set<String>> newDriftBaseline,
         Optional<ControlFinding> finding,
         Set<DependencyHold> holds) {
+    static final CopyPlan NOTHING = of(new Nothing());
+
+    /** The one thing to do. */
+    public sealed interface Action {}
+
+    /** The deletion of the copy of one template. */
+    public record Delete(TemplateRef template, RemovalCause cause) implements Action {}
+
+    /**
+     * A write that is deferred.
+     *
+     * @param needsTimer false if the change that ends the wait also wakes the object
+     */
+    public record Wait(String reason, boolean needsTimer) implements Action {
+        Wait(String reason) {
+            this(reason, true);
+        }
+    }
+
+    /** The action for an object that is in its desired state. */
+    public record Nothing() implements Action {}
+
     public CopyPlan {
         holds = Set.copyOf(holds);
     }
 
-    public boolean writes() {
-        return deletes || apply.isPresent();
+    static CopyPlan of(Action action) {
+        return new CopyPlan(action, Optional.empty(), Optional.empty(), Optional.empty(), Set.of());
     }
 
-    CopyPlan withoutWrite() {
-        return new CopyPlan(Optional.empty(), false, waiting, newDriftBaseline, finding, holds);
+    static CopyPlan waitFor(String reason) {
+        return of(new Wait(reason));
+    }
+
+    /** Returns a wait that is reported in an event. */
+    static CopyPlan waitFor(ControlFinding.Kind kind, String reason) {
+        return waitFor(reason).reporting(Optional.of(new ControlFinding(kind, reason)));
+    }
+
+    public Optional<Apply> apply() {
+        return action instanceof Apply apply ? Optional.of(apply) : Optional.empty();
+    }
+
+    public boolean deletes() {
+        return action instanceof Delete;
+    }
+
+    public boolean writes() {
+        return deletes() || action instanceof Apply;
+    }
+
+    /** Returns the reason why the object is not in its desired state after this step. */
+    public Optional<Wait> waiting() {
+        return action instanceof Wait wait ? Optional.of(wait) : remainder;
+    }
+
+    /** Returns the plan with a reason to wait, unless it has one. */
+    CopyPlan thenWaiting(Wait wait) {
+        return writes()
+                ? new CopyPlan(
+                        action,
+                        Optional.of(remainder.orElse(wait)),
+                        newDriftBaseline,
+                        finding,
+                        holds)
+                : new CopyPlan(
+                        waiting().orElse(wait), Optional.empty(), newDriftBaseline, finding, holds);
+    }
+
+    /** Returns the plan with a finding, unless it has one. */
+    CopyPlan reporting(Optional<ControlFinding> found) {
+        return new CopyPlan(action, remainder, newDriftBaseline, finding.or(() -> found), holds);
+    }
+
+    CopyPlan holding(DependencyHold hold) {
+        return new CopyPlan(
+                action, remainder, newDriftBaseline, finding, Sets.union(holds, Set.of(hold)));
+    }
+
+    CopyPlan withDriftBaseline(Optional<Set<String>> baseline) {
+        return new CopyPlan(action, remainder, baseline, finding, holds);
+    }
+
+    /** Returns the step that comes before this one, with the same observations. */
+    CopyPlan precededBy(Action first) {
+        return new CopyPlan(first, waiting(), newDriftBaseline, finding, holds);
     }
 
     /** The kind of a write that is not a delete. */
@@ -67,7 +146,8 @@ public record CopyPlan(
             boolean autoscaled,
             List<String> replicasPath,
             List<FieldPointer> ignored,
-            Verb verb) {
+            Verb verb)
+            implements Action {
         static final String NEW = "new";
         static final String CHANGED = "changed";
 
@@ -107,7 +187,15 @@ public record CopyPlan(
          * stop.
          */
         public boolean isRoutine() {
-            return reason.equals(NEW) || reason.equals(CHANGED);
+            return !ClaimRetention.isStopped(body)
+                    && cached.filter(copy -> ManagedMetadata.isWrittenFrom(copy, body)).isEmpty();
+        }
+
+        /** Returns true if the write takes replicas from the copy. */
+        boolean scalesDown() {
+            return verb == Verb.APPLY
+                    && cached.filter(live -> replicasIn(body).asInt(1) < replicasIn(live).asInt(1))
+                            .isPresent();
         }
 
         Apply with(Document newBody, String newReason, List<FieldPointer> newIgnored) {

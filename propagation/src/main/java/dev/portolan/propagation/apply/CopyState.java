@@ -23,7 +23,7 @@ public record CopyState(
         Optional<Failure> failure,
         Optional<Set<String>> driftBaseline,
         Optional<RecentWrite> recentWrite,
-        Optional<String> waiting,
+        Optional<CopyPlan.Wait> waiting,
         Optional<ControlFinding> finding,
         Set<DependencyHold> holds,
         Optional<String> autoscaler,
@@ -69,7 +69,7 @@ public record CopyState(
 
     /** Returns the reason why a write has failed or is deferred. */
     public Optional<String> problem() {
-        return failure.map(Failure::message).or(() -> waiting);
+        return failure.map(Failure::message).or(() -> waiting.map(CopyPlan.Wait::reason));
     }
 
     /** Ends the backoff, because a cause of the failure may be gone. */

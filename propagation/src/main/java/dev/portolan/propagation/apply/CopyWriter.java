@@ -1,7 +1,5 @@
 package dev.portolan.propagation.apply;
 
-import dev.portolan.model.resource.ResourceKey;
-
 /**
  * The writes of propagation to member clusters. Calls block, and return a failure instead of
  * throwing it.
@@ -9,5 +7,5 @@ import dev.portolan.model.resource.ResourceKey;
 public interface CopyWriter {
     ApplyStateMachine.Result apply(CopyPlan.Apply apply, ApplyContext context);
 
-    ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context);
+    ApplyStateMachine.Result delete(CopyPlan.Delete delete, ApplyContext context);
 }

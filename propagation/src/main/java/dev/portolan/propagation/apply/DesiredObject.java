@@ -33,6 +33,8 @@ import java.util.stream.Collectors;
  * A template (an object stored in the control cluster) and the member clusters to which it must be
  * propagated.
  *
+ * @param uid the template's UID, which its staged versions lack; empty to keep that of the
+ *     content's annotation
  * @param asked the replicas requested across the federation; 0 for objects without pods
  * @param shares the replicas assigned to each target member; 0 for objects without replicas
  * @param isProtected whether its volumes are replicated, so that its pods need the {@link
@@ -47,6 +49,7 @@ import java.util.stream.Collectors;
 @RecordBuilder
 public record DesiredObject(
         StoredObject template,
+        String uid,
         int asked,
         Map<ClusterName, Integer> shares,
         boolean isProtected,
@@ -83,6 +86,7 @@ public record DesiredObject(
     public DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
         this(
                 template,
+                template.content().uid(),
                 asked,
                 shares,
                 /* isProtected= */ false,
@@ -233,6 +237,9 @@ public record DesiredObject(
             ManagedMetadata.stampInPlace(root, federation);
             root.withObject("/metadata/annotations")
                     .put(ManagedMetadata.REVISION, template.revision().toString());
+            if (!uid.isEmpty()) {
+                root.withObject("/metadata/annotations").put(ManagedMetadata.TEMPLATE_UID, uid);
+            }
         });
     }
 

@@ -23,8 +23,8 @@ import java.util.function.Function;
 /**
  * The recently deleted templates, policies and Placements that asked to keep their copies. A user
  * may ask for that and delete the template at once, before the copies have their {@link KeepMark}.
- * StatefulSets that asked to delete their claims are here too; see {@link ClaimRetention}.
- * Thread-safe.
+ *
+ * <p>Thread-safe.
  */
 public final class KeptDeletions {
     private static final Duration MEMORY = Duration.ofHours(1);

@@ -28,7 +28,7 @@ final class LastCopyRule {
         if (!scalesDown && !desired.isProtected()) {
             return Optional.empty();
         }
-        var copy = new DesiredObject(asTemplate(live, desired), 0, Map.of());
+        var copy = new DesiredObject(asTemplate(live, desired), 0, Map.of()).withUid("");
         String gateImage = desired.isProtected() ? context.cluster().spec().volumeGateImage() : "";
         Document body =
                 desired.custom()

@@ -7,6 +7,7 @@ import dev.portolan.members.connect.Placeholders;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -72,7 +73,9 @@ public record ManifestApplier(
         Document body =
                 apply.cached().isEmpty() ? whenScaled.atCreation(apply.body()) : apply.body();
         var guard = new ApplyGuard(apply, context.adoption(), whenScaled);
-        Document live = connection.apply(body, apply.cached(), requireTerm(), guard);
+        Document live =
+                new RemovalGate(connection, requireTerm(), observer)
+                        .apply(apply, body, context, guard);
         LOG.atLevel(apply.isRoutine() ? Level.DEBUG : Level.INFO)
                 .log(
                         "event=applied member={} object=\"{}\" why=\"{}\"",
@@ -105,28 +108,29 @@ public record ManifestApplier(
     }
 
     @Override
-    public ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
+    public ApplyStateMachine.Result delete(CopyPlan.Delete delete, ApplyContext context) {
         try {
-            return observer.observe(
-                    "delete", context.member(), key, () -> sendDelete(key, context));
+            sendDelete(delete, context);
+            return new ApplyStateMachine.Deleted(delete.cause());
         } catch (RuntimeException e) {
             return new ApplyStateMachine.Failed("", String.valueOf(e.getMessage()));
         }
     }
 
-    private ApplyStateMachine.Result sendDelete(ResourceKey key, ApplyContext context) {
+    private void sendDelete(CopyPlan.Delete delete, ApplyContext context) {
+        ResourceKey key = delete.template().key();
         MemberConnection connection = connections.apply(context.member());
-        MemberConnection.WriteGuard guard = existing -> reasonToKeep(key, existing, context);
+        MemberConnection.WriteGuard guard =
+                existing -> reasonToKeep(delete.template(), existing, context);
+        var gate = new RemovalGate(connection, requireTerm(), observer);
         if (context.desiredState().orphansPods(key)) {
-            connection.deleteAndOrphan(key, requireTerm(), guard);
+            gate.deleteAndOrphan(key, delete.cause(), guard);
         } else {
             Optional.ofNullable(context.liveObjects().get(key))
                     .filter(copy -> ClaimRetention.retainsClaims(key, copy))
                     .ifPresent(copy -> releaseClaims(copy, connection));
-            connection.delete(key, requireTerm(), guard);
+            gate.delete(key, delete.cause(), guard);
         }
-        LOG.info("event=deleted member={} object=\"{}\"", context.member(), key);
-        return new ApplyStateMachine.Deleted();
     }
 
     private void releaseClaims(Document copy, MemberConnection connection) {
@@ -141,13 +145,17 @@ public record ManifestApplier(
     }
 
     private Optional<String> reasonToKeep(
-            ResourceKey key, Document existing, ApplyContext context) {
+            TemplateRef template, Document existing, ApplyContext context) {
+        ResourceKey key = template.key();
         if (!ManagedMetadata.isManagedBy(existing, federation)) {
             return Optional.of(NOT_MANAGED);
         }
         if (ManagedMetadata.isWrittenOnlyByOthers(existing)) {
             return Optional.of(
                     "has Portolan's labels, but another client wrote it, so it is not deleted");
+        }
+        if (!ManagedMetadata.templateOf(key, existing).equals(template)) {
+            return Optional.of("now belongs to another template of the same name");
         }
         if (ClaimRetention.forbidsDelete(key, existing, context)) {
             return Optional.of("owns its claims and is not deleted");

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.function.Supplier;
@@ -23,4 +24,7 @@ public interface MemberWriteObserver {
      * @param verb {@code apply}, {@code delete}, {@code mark} or {@code release}
      */
     <T> T observe(String verb, ClusterName member, ResourceKey key, Supplier<T> write);
+
+    /** Receives the cause of each deletion and scale-down that a member has accepted. */
+    default void onRemoved(RemovalCause cause) {}
 }

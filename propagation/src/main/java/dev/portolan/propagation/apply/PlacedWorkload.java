@@ -35,4 +35,16 @@ public record PlacedWorkload(Placement placement, ResourceKey workload) {
     public List<ClusterName> members() {
         return placement.members();
     }
+
+    /** Returns true if the Placement asks for a copy of an object in a member. */
+    public boolean sends(ResourceKey key, ClusterName member) {
+        return members().contains(member)
+                && (workload.equals(key)
+                        || placement.spec().dependencies().stream()
+                                .anyMatch(dependency ->
+                                        dependency.goesTo(member)
+                                                && dependency
+                                                        .key(placement.namespace())
+                                                        .equals(key)));
+    }
 }

@@ -8,7 +8,6 @@ import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.StoredObject;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -17,19 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * The operators' controls over propagation: what is suspended, what is kept after a deletion, how
- * drift is treated, and what may not start yet. {@link ControlledPlanner} enforces them. Immutable.
+ * drift is treated, and what may not start yet. {@link WriteControls} enforces them. Immutable.
  *
  * @param uses for each object that a control affects, all the Placements that propagate it
  * @param awaitingStart the objects whose first start waits for other workloads
  * @param unplacedSuspension returns the source of the suspension of a copy that has no Placement
  * @param isAbandoned tests whether an object's template or policy is deleted, or is being deleted
  *     with its namespace
- * @param keptDeletion looks up the last state of one of the {@link KeptDeletions}
  */
 @RecordBuilder
 public record PropagationControls(
@@ -37,17 +34,11 @@ public record PropagationControls(
         Set<ResourceKey> awaitingStart,
         Set<ClusterName> suspendedMembers,
         BiFunction<ResourceKey, Document, Optional<String>> unplacedSuspension,
-        Predicate<ResourceKey> isAbandoned,
-        Function<ResourceKey, Optional<StoredObject>> keptDeletion)
+        Predicate<ResourceKey> isAbandoned)
         implements PropagationControlsBuilder.With {
     public static final PropagationControls NONE =
             new PropagationControls(
-                    Map.of(),
-                    Set.of(),
-                    Set.of(),
-                    (_, _) -> Optional.empty(),
-                    _ -> false,
-                    _ -> Optional.empty());
+                    Map.of(), Set.of(), Set.of(), (_, _) -> Optional.empty(), _ -> false);
 
     /**
      * One Placement's use of an object, as the placed object or as a dependency.

@@ -145,11 +145,10 @@ public record PropagationControlsReader(
                 || !(isPlaced || objects.apply(key).filter(JobOutcome::isFinished).isPresent());
     }
 
-    /** Returns true if a deleted object bears on whether some copies or their claims stay. */
+    /** Returns true if a deleted object bears on whether some copies stay. */
     boolean concernsKeeping(StoredObject object) {
         if (!object.key().type().equals(ResourceType.PLACEMENTS)) {
-            return ControlSettings.of(object).onDelete().isPresent()
-                    || ClaimRetention.deletesClaims(object.key(), object.content());
+            return ControlSettings.of(object).onDelete().isPresent();
         }
         try {
             Placement placement = Placement.read(object.content());

@@ -61,20 +61,14 @@ final class SuspensionRule {
                             || key.type().equals(ResourceType.VOLUME_CLAIMS);
             return holdsVolumes ? Optional.empty() : revocation(apply);
         }
-        boolean scalesDown =
-                apply.verb() == CopyPlan.Verb.APPLY
-                        && apply.cached()
-                                .filter(live ->
-                                        apply.replicasIn(apply.body()).asInt(1)
-                                                < apply.replicasIn(live).asInt(1))
-                                .isPresent();
+
         return memberSuspension()
                 .or(() ->
                         isCreation && isNeededByUnsuspendedWorkload(key)
                                 ? Optional.empty()
                                 : ownSuspension(key))
                 .or(() -> revocation(apply))
-                .or(() -> scalesDown ? blockedMove(key) : Optional.empty());
+                .or(() -> apply.scalesDown() ? blockedMove(key) : Optional.empty());
     }
 
     /** Returns the reason to hold a delete back, or empty if the copy may be deleted. */

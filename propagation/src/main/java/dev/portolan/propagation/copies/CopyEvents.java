@@ -1,12 +1,15 @@
 package dev.portolan.propagation.copies;
 
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.observe.LeaderContext;
 
@@ -23,6 +26,15 @@ record CopyEvents(LeaderContext leader) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyEvents.class);
 
     void onWritten(CopyKey copy, ApplyStateMachine.Result result) {
+        if (result instanceof ApplyStateMachine.Deleted(RemovalCause cause)
+                && (DesiredObject.isWorkload(copy.object().type())
+                        || copy.object().type().equals(ResourceType.VOLUME_CLAIMS))) {
+            leader.recordOnCopy(
+                    copy,
+                    EventSink.Severity.Normal,
+                    "CopyDeleted",
+                    "deleted the copy in %s, because %s".formatted(copy.member(), cause.message()));
+        }
         if (result
                         instanceof
                         ApplyStateMachine.Patched(CopyPlan.Apply patch, Optional<Document> live)
@@ -64,7 +76,10 @@ record CopyEvents(LeaderContext leader) {
         ifNew(
                 before,
                 after,
-                state -> state.waiting().filter(OverrideFailure::isCauseOf),
+                state ->
+                        state.waiting()
+                                .map(CopyPlan.Wait::reason)
+                                .filter(OverrideFailure::isCauseOf),
                 reason -> leader.warn(copy, OverrideFailure.REASON, reason));
         ifNew(before, after, CopyState::finding, finding -> recordFinding(copy, finding));
         ifNew(
@@ -103,7 +118,9 @@ record CopyEvents(LeaderContext leader) {
                 message);
         leader.recordOnCopy(
                 copy,
-                isDrift ? EventSink.Severity.Warning : EventSink.Severity.Normal,
+                isDrift || finding.kind() == ControlFinding.Kind.StrayCopy
+                        ? EventSink.Severity.Warning
+                        : EventSink.Severity.Normal,
                 finding.kind().name(),
                 message);
     }

@@ -153,10 +153,13 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                     return ReconcileResult.DONE;
                 }
                 ApplyStateMachine.Result result =
-                        step.plan()
-                                .apply()
-                                .map(apply -> apply(key, apply, context, member.copies()))
-                                .orElseGet(() -> writer.delete(key.object(), context));
+                        step.plan().action() instanceof CopyPlan.Delete delete
+                                ? writer.delete(delete, context)
+                                : apply(
+                                        key,
+                                        step.plan().apply().orElseThrow(),
+                                        context,
+                                        member.copies());
                 events.onWritten(key, result);
                 state = stateMachine.record(state, result, leader.clock().instant());
             }
@@ -194,11 +197,13 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
         ApplyStateMachine.Result result =
                 ApplyStateMachine.checkPrerequisites(apply, context, copies::failureOf)
                         .orElseGet(() -> writer.apply(apply, context));
-        if (!ApplyStateMachine.needsReplacement(apply, result, context)) {
+        Optional<CopyPlan.Delete> replacement =
+                ApplyStateMachine.replacement(apply, result, context);
+        if (replacement.isEmpty()) {
             return result;
         }
         events.onReplacing(key);
-        return writer.delete(key.object(), context);
+        return writer.delete(replacement.get(), context);
     }
 
     private void finish(CopyKey key, Member member, MemberCopies.Attempt attempt, CopyState state) {

@@ -9,6 +9,9 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.NamespaceInspector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
@@ -21,6 +24,7 @@ import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.apply.RemovalGate;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -121,7 +125,12 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
 
     private ReconcileResult reconcile(CopyKey key, FederationSnapshot snapshot) {
         MemberView view = leader.views().view(key.member());
-        if (!view.localObjects().containsKey(key.object())
+        boolean wasDeleted =
+                Removal.find(TemplateRef.of(key.object(), ""), snapshot.objects()::find)
+                        .flatMap(Removal::deletion)
+                        .isPresent();
+        if (!wasDeleted
+                || !view.localObjects().containsKey(key.object())
                 || snapshot.objects().containsKey(key.object())
                 || !snapshot.members().containsKey(key.member())) {
             deletedSince.remove(key);
@@ -179,21 +188,10 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
                         ManagedMetadata.isCreatedBy(live, leader.federation())
                                 ? Optional.empty()
                                 : Optional.of("the namespace was not created by this federation");
-        var _ =
-                writes.observe(
-                        "delete",
-                        key.member(),
-                        key.object(),
-                        () -> {
-                            connection.delete(key.object(), term, guard);
-                            return key;
-                        });
+        new RemovalGate(connection, term, writes)
+                .delete(key.object(), RemovalCause.Reason.Deleted.of(key.object()), guard);
         String why = "it is empty, and was deleted in the control cluster";
-        LOG.info(
-                "event=deleted member={} object=\"{}\" why=\"{}\"",
-                key.member(),
-                key.object(),
-                why);
+
         leader.recordOnMember(
                 key.member(),
                 EventSink.Severity.Normal,

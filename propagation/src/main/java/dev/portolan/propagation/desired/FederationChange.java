@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The differences between two snapshots, from which controllers find their keys. Immutable.
  *
- * @param objects the keys whose stored object has changed
+ * @param objects the keys whose stored object, or its Removal, has changed
  * @param desired the objects whose propagation may have changed: their content apart from the
  *     status, their members, or their controls
  * @param members the members whose MemberCluster has changed
@@ -65,10 +65,17 @@ public record FederationChange(
         services.addAll(
                 PersistentSet.changedElements(
                         before.services().externalNames(), after.services().externalNames()));
+        Set<ResourceKey> objects =
+                new HashSet<>(PersistentMap.changedKeys(before.objects(), after.objects()));
+        objects.addAll(
+                objects.stream()
+                        .flatMap(key -> after.removal(key).or(() -> before.removal(key)).stream())
+                        .map(removal -> removal.template().key())
+                        .toList());
         return new FederationChange(
                 before,
                 after,
-                PersistentMap.changedKeys(before.objects(), after.objects()),
+                objects,
                 desired,
                 PersistentMap.changedKeys(before.members(), after.members()),
                 services);

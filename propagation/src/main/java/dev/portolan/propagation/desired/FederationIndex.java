@@ -338,8 +338,7 @@ public final class FederationIndex {
                                         users.get(key).stream()
                                                 .flatMap(placement ->
                                                         placed.find(placement).stream())
-                                                .toList()),
-                        deleted::find);
+                                                .toList()));
         return new FederationSnapshot(
                 objects,
                 members,

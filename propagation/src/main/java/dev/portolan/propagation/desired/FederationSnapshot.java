@@ -3,6 +3,7 @@ package dev.portolan.propagation.desired;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
@@ -146,5 +147,12 @@ public record FederationSnapshot(
         return users.get(key).stream()
                 .flatMap(placement -> placements.find(placement).stream())
                 .toList();
+    }
+
+    /** Returns the Removal with a key; empty for the key of any other type. */
+    public Optional<Removal> removal(ResourceKey key) {
+        return key.type().equals(ResourceType.REMOVALS)
+                ? objects.find(key).flatMap(object -> StoredObjects.parse(object, Removal::read))
+                : Optional.empty();
     }
 }

@@ -22,6 +22,7 @@ final class CopyText {
                     .remove(
                             List.of(
                                     ManagedMetadata.REVISION,
+                                    ManagedMetadata.TEMPLATE_UID,
                                     ManagedMetadata.CONTENT_DIGEST,
                                     ManagedMetadata.SHARE));
             if (root.at("/spec/template/metadata") instanceof ObjectNode pod

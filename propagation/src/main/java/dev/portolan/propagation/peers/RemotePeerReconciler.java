@@ -11,6 +11,7 @@ import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -22,6 +23,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.apply.RemovalGate;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -370,16 +372,22 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
     private boolean tryWrite(CopyKey key, Optional<Document> supplement) {
         MemberConnection connection = connections.apply(key.member());
         try {
-            return observer.observe(
-                    supplement.isPresent() ? "apply" : "delete",
-                    key.member(),
-                    key.object(),
-                    () -> {
-                        supplement.ifPresentOrElse(
-                                object -> connection.apply(object, term, ONLY_SUPPLEMENTS),
-                                () -> connection.delete(key.object(), term, ONLY_SUPPLEMENTS));
-                        return true;
-                    });
+            if (supplement.isPresent()) {
+                var _ =
+                        observer.observe(
+                                "apply",
+                                key.member(),
+                                key.object(),
+                                () -> connection.apply(supplement.get(), term, ONLY_SUPPLEMENTS));
+            } else {
+                new RemovalGate(connection, term, observer)
+                        .delete(
+                                key.object(),
+                                RemovalCause.Reason.Superseded.of(
+                                        "the NetworkPolicy or its set of peers"),
+                                ONLY_SUPPLEMENTS);
+            }
+            return true;
         } catch (MemberException e) {
             warnIfRefused(key, e);
             return false;

@@ -1,17 +1,24 @@
 package dev.portolan.propagation.report;
 
+import com.google.common.collect.Maps;
+
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.observe.MemberInventory;
 import dev.portolan.propagation.observe.MemberView;
 
@@ -22,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds {@code MemberCluster.status} from a member's view, the leader's in-memory observations of
@@ -36,6 +44,7 @@ final class MemberClusterStatusBuilder {
     private static final int MAX_ADOPTABLE = 5_000;
 
     private static final String NAMESPACES_RETAINED = "NamespacesRetained";
+    private static final String COPIES_ACCOUNTED = "CopiesAccountedFor";
     private static final int MAX_LISTED_NAMESPACES = 5;
 
     private MemberClusterStatusBuilder() {}
@@ -76,12 +85,38 @@ final class MemberClusterStatusBuilder {
         } else if (view.observed()) {
             conditions.removeIf(condition -> condition.type().equals(NAMESPACES_RETAINED));
         }
+        List<ResourceKey> strays =
+                strays(member.status(), view).stream().map(TemplateRef::key).toList();
+        if (strays.isEmpty()) {
+            conditions.removeIf(condition -> condition.type().equals(COPIES_ACCOUNTED));
+        } else {
+            String message =
+                    "nothing places these copies, and no recorded cause removes them: %s; see `portolan strays`"
+                            .formatted(MessageText.list(strays, 3));
+            setCondition(
+                    conditions, Condition.of(COPIES_ACCOUNTED, false, "StrayCopies", message, now));
+        }
         MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
         return after.equals(member.status()) ? Optional.empty() : Optional.of(after);
     }
 
     static Document withStatus(Document stored, MemberCluster.Status status) {
         return stored.edit(root -> root.set("status", Json.tree(status)));
+    }
+
+    private static List<TemplateRef> strays(MemberCluster.Status before, MemberView view) {
+        if (!view.planned()) {
+            return before.strays();
+        }
+        return Maps.filterValues(
+                        view.findings(), finding -> finding.kind() == ControlFinding.Kind.StrayCopy)
+                .keySet()
+                .stream()
+                .flatMap(key ->
+                        Stream.ofNullable(view.managedObjects().get(key))
+                                .map(copy -> ManagedMetadata.templateOf(key, copy)))
+                .limit(MemberCluster.Status.MAX_STRAYS)
+                .toList();
     }
 
     private static Condition retainedNamespaces(MemberView view, Instant now) {
@@ -141,6 +176,7 @@ final class MemberClusterStatusBuilder {
                                                 || !adoptable.isEmpty())
                         : before.adoptable(),
                 AppliedTypes.next(before, view, placedTypes),
+                strays(before, view),
                 volumeClaims(before, view),
                 before.alerts());
     }

@@ -5,19 +5,18 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.apply.RemovalGate;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 import dev.portolan.propagation.observe.WorkloadReport;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
 
 /** Deletes the pods that {@link ForcedRollback} chooses for one StatefulSet in one member. */
 public final class BlockingPodRemover implements Reconciler<CopyKey> {
-    private static final Logger LOG = LoggerFactory.getLogger(BlockingPodRemover.class);
+
     private static final String CAUSE =
             "it runs a withdrawn version, is not ready, and blocks the StatefulSet's update";
 
@@ -94,34 +93,25 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
     private boolean delete(CopyKey copy, ForcedRollback.Deletion deletion) {
         String pod = "pod " + deletion.pod().name() + " in " + copy.member();
         try {
-            planner.onDeleted(
-                    copy.member(),
-                    writes.observe(
-                            "delete",
-                            copy.member(),
-                            deletion.podKey(),
-                            () -> send(copy.member(), deletion)));
+            send(copy, deletion);
+            planner.onDeleted(copy.member(), deletion);
         } catch (MemberException e) {
             leader.warn(
                     copy, "BlockingPodNotDeleted", "cannot delete " + pod + ": " + e.getMessage());
             return false;
         }
-        LOG.info(
-                "event=deleted member={} object=\"{}\" why=\"{}\"",
-                copy.member(),
-                deletion.podKey(),
-                CAUSE);
+
         leader.warn(copy, "BlockingPodDeleted", "deleted " + pod + ", because " + CAUSE);
         return true;
     }
 
-    private ForcedRollback.Deletion send(ClusterName member, ForcedRollback.Deletion deletion) {
+    private void send(CopyKey copy, ForcedRollback.Deletion deletion) {
         MemberConnection.WriteGuard guard =
                 live ->
                         deletion.pod().stillBlocks(live)
                                 ? Optional.empty()
                                 : Optional.of("has been replaced or is ready");
-        connections.apply(member).delete(deletion.podKey(), term, guard);
-        return deletion;
+        new RemovalGate(connections.apply(copy.member()), term, writes)
+                .delete(deletion.podKey(), RemovalCause.Reason.RolledBack.of(copy.object()), guard);
     }
 }

@@ -5,12 +5,15 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.MemberWriteObserver;
+import dev.portolan.propagation.apply.RemovalGate;
 
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,12 @@ final class MemberSessions implements MemberPort {
     final Listeners<ClusterName> verifications = new Listeners<>();
 
     final Listeners<ResourceKey> portObjects = new Listeners<>();
+
+    private final MemberWriteObserver writes;
+
+    MemberSessions(MemberWriteObserver writes) {
+        this.writes = writes;
+    }
 
     /**
      * Returns the connection for writes to a member. New credentials may lead to another cluster,
@@ -78,8 +87,9 @@ final class MemberSessions implements MemberPort {
     }
 
     @Override
-    public void delete(ClusterName member, ResourceKey key, Term term) {
-        verifiedConnection(member).delete(key, term, MemberConnection.WriteGuard.NONE);
+    public void delete(ClusterName member, ResourceKey key, RemovalCause cause, Term term) {
+        new RemovalGate(verifiedConnection(member), term, writes)
+                .delete(key, cause, MemberConnection.WriteGuard.NONE);
     }
 
     @Override

@@ -24,6 +24,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ExternalSecretSource;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.TemplateWriter;
@@ -41,6 +42,7 @@ import dev.portolan.propagation.copies.CopyReconciler;
 import dev.portolan.propagation.copies.DerivedObjectsReconciler;
 import dev.portolan.propagation.copies.ExportReporter;
 import dev.portolan.propagation.copies.NamespaceRemover;
+import dev.portolan.propagation.copies.RemovalReconciler;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.disruption.BudgetReconciler;
 import dev.portolan.propagation.disruption.BudgetWriter;
@@ -117,7 +119,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final PauseGate gate;
     private final KeptDeletions deletions = new KeptDeletions();
 
-    private final MemberSessions sessions = new MemberSessions();
+    private final MemberSessions sessions;
 
     private final ResourceStore.Subscription connecting;
     private final ResourceStore.Subscription controllers;
@@ -134,6 +136,7 @@ public final class MembersRuntime implements AutoCloseable {
             FederationUid federation,
             InstantSource clock) {
         store = ports.store();
+        sessions = new MemberSessions(writes);
         leadership = ports.leadership();
         events = ports.events();
         this.federation = federation;
@@ -249,6 +252,11 @@ public final class MembersRuntime implements AutoCloseable {
                         term ->
                                 new ResumeReconciler(
                                         contextOf(term), sessions, sightings, ticker, term)),
+                Controller.of(
+                        "removals",
+                        STORE_WRITERS,
+                        TemplateRef::key,
+                        term -> new RemovalReconciler(contextOf(term), sessions::get)),
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -41,20 +40,12 @@ public record ApplyPlan(
                 .plan();
     }
 
-    /** Plans each object by itself, without the propagation controls. */
-    static ApplyPlan of(ApplyContext context, Map<ResourceKey, Set<String>> baselines) {
-        return planEach(context, baselines, (_, plan) -> plan);
-    }
-
     static ApplyPlan underControls(ApplyContext context) {
-        return planEach(
-                context, Map.of(), (input, plan) -> new ControlledPlanner(input, plan).revise());
+        return of(context, Map.of());
     }
 
-    private static ApplyPlan planEach(
-            ApplyContext context,
-            Map<ResourceKey, Set<String>> baselines,
-            BiFunction<ApplyPlanner.Input, CopyPlan, CopyPlan> revision) {
+    /** Plans each object by itself. */
+    static ApplyPlan of(ApplyContext context, Map<ResourceKey, Set<String>> baselines) {
         Set<ResourceKey> keys =
                 new TreeSet<>(
                         Comparator.comparing((ResourceKey key) -> ApplyTier.of(key.type()))
@@ -75,9 +66,7 @@ public record ApplyPlan(
                                     context,
                                     Optional.ofNullable(baselines.get(key)),
                                     holds.get(key.namespace()));
-                    return revision.apply(
-                            input,
-                            new ApplyPlanner(FEDERATION, budget, CopyAdmission.NONE, input).plan());
+                    return new ApplyPlanner(FEDERATION, budget, CopyAdmission.NONE, input).plan();
                 };
         keys.forEach(key -> holds.putAll(key.namespace(), planner.apply(key).holds()));
         var all =
@@ -89,7 +78,7 @@ public record ApplyPlan(
             if (plan.deletes()) {
                 all.deletes.addFirst(key);
             }
-            plan.waiting().ifPresent(reason -> all.waiting.put(key, reason));
+            plan.waiting().ifPresent(wait -> all.waiting.put(key, wait.reason()));
             plan.newDriftBaseline().ifPresent(paths -> all.newDriftBaselines.put(key, paths));
         }
         return all;

@@ -5,8 +5,10 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static dev.portolan.members.MemberTestManifests.stored;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -33,6 +35,8 @@ abstract class ApplyPlannerFixture {
     final Map<ResourceKey, String> autoscalers = new HashMap<>();
     final Map<Namespace, StoredObject> namespaces = new HashMap<>();
     boolean templatesExist;
+
+    boolean deletedWithClaims;
     Document templateContent = Document.empty();
     PropagationControls controls = PropagationControls.NONE;
     NamespaceHolds holds = NamespaceHolds.NONE;
@@ -80,12 +84,27 @@ abstract class ApplyPlannerFixture {
     }
 
     private Optional<StoredObject> template(ResourceKey key) {
+        if (key.type().equals(ResourceType.REMOVALS)) {
+            return removal(key);
+        }
         if (key.type().equals(ResourceType.NAMESPACES)) {
             return Optional.ofNullable(namespaces.get(Namespace.of(key.name())));
         }
         return templatesExist && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
                 ? Optional.of(StoredObject.derived(key, Revision.ZERO, templateContent))
                 : Optional.empty();
+    }
+
+    /** Every copy has a cause for its removal. {@code RemovalTest} has the copies without one. */
+    Optional<StoredObject> removal(ResourceKey key) {
+        var deletion = new Removal.Deletion(Revision.ZERO, deletedWithClaims);
+        return liveObjects.entrySet().stream()
+                .map(copy -> ManagedMetadata.templateOf(copy.getKey(), copy.getValue()))
+                .filter(template -> Removal.key(template).equals(key))
+                .findAny()
+                .map(template ->
+                        new Removal(template, Optional.empty(), Optional.of(deletion), Map.of()))
+                .map(removal -> StoredObject.derived(key, Revision.ZERO, removal.toDocument()));
     }
 
     static ResourceKey key(ResourceType type, String name) {

@@ -15,13 +15,11 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -112,14 +110,7 @@ class ApplyPlannerTest extends ApplyPlannerFixture {
         desiredObjects.clear();
         assertThat(plan().deletes()).as("without a policy").isEmpty();
         templatesExist = false;
-        controls =
-                new PropagationControls(
-                        Map.of(),
-                        Set.of(),
-                        Set.of(),
-                        (_, _) -> Optional.empty(),
-                        _ -> false,
-                        _ -> Optional.of(StoredObject.derived(db, Revision.ZERO, template)));
+        deletedWithClaims = true;
         assertThat(plan().deletes()).containsExactly(db);
     }
 

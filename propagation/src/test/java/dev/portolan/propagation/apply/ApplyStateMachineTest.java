@@ -236,11 +236,16 @@ class ApplyStateMachineTest {
                         : manifest();
         var update = new CopyPlan.Apply(SETTINGS, manifest(), "changed", Optional.of(copy), false);
 
+        var failure = new ApplyStateMachine.Failed("", "no", isInvalid);
+        assertThat(ApplyStateMachine.replacement(update, failure, context()))
+                .as("without a recorded deletion")
+                .isEmpty();
         assertThat(
-                        ApplyStateMachine.needsReplacement(
-                                update,
-                                new ApplyStateMachine.Failed("", "no", isInvalid),
-                                context()))
+                        ApplyStateMachine.replacement(
+                                        update,
+                                        failure,
+                                        TestDesiredStates.afterDeletion(SETTINGS, copy, context()))
+                                .isPresent())
                 .isEqualTo(replaces);
     }
 

@@ -457,7 +457,10 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                         json(
                                 "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
                                         + " 'https://a', 'volumeGateImage': 'gate:1'}}")),
-                TestDesiredStates.of(byKey.values(), snapshot.objects()::find, NamespaceHolds.NONE),
+                TestDesiredStates.of(
+                        byKey.values(),
+                        key -> snapshot.objects().find(key).or(() -> removal(key)),
+                        NamespaceHolds.NONE),
                 derived,
                 liveObjects,
                 replicaCounts,

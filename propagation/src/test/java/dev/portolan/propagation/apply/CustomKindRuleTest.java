@@ -98,7 +98,11 @@ class CustomKindRuleTest {
         unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
         plan().applies().forEach(apply -> live.put(apply.key(), apply.body()));
         placements = List.of();
-        assertThat(plan().deletes()).containsExactly(EDGE.key());
+        ApplyContext context = context();
+        for (var copy : live.entrySet()) {
+            context = TestDesiredStates.afterDeletion(copy.getKey(), copy.getValue(), context);
+        }
+        assertThat(ApplyPlan.of(context, Map.of()).deletes()).containsExactly(EDGE.key());
     }
 
     @Test

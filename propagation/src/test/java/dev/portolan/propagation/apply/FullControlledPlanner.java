@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The oracle of {@link ControlledPlanner}: it revises the plan of a {@link FullPlanner}. */
+/** The oracle of {@link WriteControls}: it revises the plan of a {@link FullPlanner}. */
 final class FullControlledPlanner {
     private static final int MAX_REPORTED_PATHS = 10;
 
@@ -83,6 +83,8 @@ final class FullControlledPlanner {
                 && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
                 && KeepMark.appliesTo(key)
                 && !context.desiredState().holds().unreadable().contains(key.namespace())
+                && (context.desiredState().templateExists(key)
+                        || RemovalRule.ofUnplaced(key, copy, context).isPresent())
                 && KeepMark.shouldRelease(key, copy, context)) {
             deletes.remove(key);
             waiting.remove(key);
@@ -145,7 +147,7 @@ final class FullControlledPlanner {
         }
         Document live = apply.cached().get();
         Document body = IgnoredFields.retain(apply.body(), live, rule.ignore());
-        if (!ManagedMetadata.contentDigest(live).equals(ManagedMetadata.contentDigest(body))) {
+        if (!ManagedMetadata.isWrittenFrom(live, body)) {
             return Optional.of(apply.with(body, apply.reason(), rule.ignore()));
         }
         Set<String> drift = DriftDetector.differingPaths(body, live);

@@ -135,9 +135,7 @@ public final class FullControlsReader {
         StoredObject object = event.object();
         if (event.type() == WatchEvent.Type.ADDED) {
             deleted.invalidate(object.key());
-        } else if (event.type() == WatchEvent.Type.DELETED
-                && (concernsKeeping(object)
-                        || ClaimRetention.deletesClaims(object.key(), object.content()))) {
+        } else if (event.type() == WatchEvent.Type.DELETED && concernsKeeping(object)) {
             deleted.put(object.key(), object);
         }
     }
@@ -204,8 +202,7 @@ public final class FullControlsReader {
                 key ->
                         isBeingDeleted(key.namespace())
                                 || !(placed.get().contains(key)
-                                        || stored(key).filter(JobOutcome::isFinished).isPresent()),
-                key -> Optional.ofNullable(deleted.getIfPresent(key)));
+                                        || stored(key).filter(JobOutcome::isFinished).isPresent()));
     }
 
     private static boolean hasStarted(Placement placement) {

@@ -72,6 +72,7 @@ public record FullDesiredState(
                         desired.key(),
                         new DesiredObject(
                                 desired.template(),
+                                desired.template().content().uid(),
                                 desired.asked(),
                                 mountableShares(desired, application.status()),
                                 /* isProtected= */ true,

@@ -77,7 +77,15 @@ final class FullPlanner {
                                             desired.shares().containsKey(input.context().member());
                                     Document live = input.context().liveObjects().get(key);
                                     if (live != null
-                                            && JobRunOnceRule.isObsolete(key, live, context)) {
+                                            && !placedHere
+                                            && RemovalRule.ofUnplaced(key, live, context)
+                                                    .isEmpty()) {
+                                        return;
+                                    }
+                                    if (live != null
+                                            && JobRunOnceRule.isObsolete(key, live, context)
+                                            && RemovalRule.ofEarlierTemplate(key, live, context)
+                                                    .isPresent()) {
                                         if (placedHere) {
                                             usedNamespaces.add(key.namespace());
                                             usedTypes.add(key.type());
@@ -139,7 +147,8 @@ final class FullPlanner {
                 continue;
             }
             Document copy = context.liveObjects().get(key);
-            if (copy != null && ClaimRetention.forbidsDelete(key, copy, context)) {
+            boolean hasCause = RemovalRule.ofUnplaced(key, copy, context).isPresent();
+            if (hasCause && ClaimRetention.forbidsDelete(key, copy, context)) {
                 // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
                 waiting.put(key, ClaimRetention.REASON);
                 ClaimRetention.planStop(key, copy, context, federation).ifPresent(applies::add);
@@ -153,6 +162,11 @@ final class FullPlanner {
                                                     && Placement.CONFIGURATION_TYPES.contains(
                                                             key.type())
                                                     && context.desiredState().templateExists(key)))
+                    .or(() ->
+                            RemovalRule.STRAY
+                                    .waiting()
+                                    .map(CopyPlan.Wait::reason)
+                                    .filter(_ -> !hasCause))
                     .ifPresentOrElse(reason -> waiting.put(key, reason), () -> deletes.add(key));
         }
         applies.sort(
@@ -325,7 +339,7 @@ final class FullPlanner {
      */
     private static Optional<String> reasonToApply(
             Input input, ResourceKey key, Document body, Document live, boolean autoscaled) {
-        if (!ManagedMetadata.contentDigest(live).equals(ManagedMetadata.contentDigest(body))) {
+        if (!ManagedMetadata.isWrittenFrom(live, body)) {
             return Optional.of("changed");
         }
         Set<String> drift = DriftDetector.differingPaths(body, live);
@@ -374,7 +388,7 @@ final class FullPlanner {
             return Optional.of("keeps its data until the volume is deleted from the federation");
         }
         if (input.context().isDependencyInUse(key)) {
-            return Optional.of(ApplyPlanner.IN_USE);
+            return Optional.of(ApplyPlanner.IN_USE.reason());
         }
         if (!DesiredObject.isWorkload(key.type())
                 && !input.context().replicaCounts().containsKey(key)

@@ -250,6 +250,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
 
         assertThat(plan.get().apply()).isEmpty();
         assertThat(plan.get().waiting())
+                .map(CopyPlan.Wait::reason)
                 .contains("override \"a\" fails for member fra: not for edda");
 
         liveObjects.put(

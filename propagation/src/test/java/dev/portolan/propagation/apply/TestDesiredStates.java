@@ -1,8 +1,11 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.Collection;
@@ -36,5 +39,26 @@ final class TestDesiredStates {
                 placements.stream()
                         .map(placement -> PlacedWorkload.of(placement, List.of(definitions)))
                         .toList());
+    }
+
+    /** Returns the context with a record that the template of a copy was deleted. */
+    static ApplyContext afterDeletion(ResourceKey key, Document copy, ApplyContext context) {
+        var removal =
+                new Removal(
+                        ManagedMetadata.templateOf(key, copy),
+                        Optional.empty(),
+                        Optional.of(new Removal.Deletion(Revision.ZERO, false)),
+                        Map.of());
+        var stored =
+                StoredObject.derived(
+                        Removal.key(removal.template()), Revision.ZERO, removal.toDocument());
+        DesiredState state = context.desiredState();
+        return context.withDesiredState(
+                state.over(
+                        found ->
+                                found.equals(stored.key())
+                                        ? Optional.of(stored)
+                                        : state.templates().apply(found),
+                        state.holds()));
     }
 }

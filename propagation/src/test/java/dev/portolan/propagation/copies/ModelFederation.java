@@ -19,6 +19,8 @@ import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
@@ -51,6 +53,7 @@ import dev.portolan.propagation.rollout.RolloutController;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,9 @@ final class ModelFederation implements CopyWriter {
 
     final Multiset<String> reconciliations = HashMultiset.create();
     final LeaderContext leader;
+
+    /** The cause of the latest deletion of each copy. */
+    final Map<CopyKey, RemovalCause.Reason> causes = new HashMap<>();
 
     /** Whether a member's watch shows a write only at the next {@link #advance}. */
     boolean watchesLag;
@@ -137,6 +143,12 @@ final class ModelFederation implements CopyWriter {
                                         "disruption-budgets",
                                         key -> key,
                                         new BudgetReconciler(leader, this::patchBudget)),
+                                counted(
+                                        "removals",
+                                        TemplateRef::key,
+                                        new RemovalReconciler(
+                                                leader,
+                                                (member, key) -> members.get(member).find(key))),
                                 counted("member-services", key -> key, new ServiceReporter(leader)),
                                 counted(
                                         "rollouts",
@@ -267,14 +279,16 @@ final class ModelFederation implements CopyWriter {
     }
 
     @Override
-    public ApplyStateMachine.Result delete(ResourceKey key, ApplyContext context) {
+    public ApplyStateMachine.Result delete(CopyPlan.Delete delete, ApplyContext context) {
+        ResourceKey key = delete.template().key();
+        causes.put(new CopyKey(context.member(), key), delete.cause().reason());
         if (!watchesLag) {
             assertThat(ApplyPlan.ofOracle(context).deletes())
                     .as("the oracle's deletes in %s", context.member())
                     .contains(key);
         }
         members.get(context.member()).delete(key);
-        return written("DELETE " + key, context, new ApplyStateMachine.Deleted());
+        return written("DELETE " + key, context, new ApplyStateMachine.Deleted(delete.cause()));
     }
 
     private ApplyStateMachine.Result written(

@@ -173,7 +173,7 @@ final class RandomEdits {
                                         "'portolan.dev/start-after': 'deployment/api'"));
         put(
                 kind.type(),
-                "{'apiVersion': '%s', 'kind': '%s', 'metadata': {'namespace': '%s', 'name': '%s', 'uid': '%4$s', 'generation': 1, 'labels': {'app': '%s'}, 'annotations': {%s}}, %s}"
+                "{'apiVersion': '%s', 'kind': '%s', 'metadata': {'namespace': '%s', 'name': '%s', 'generation': 1, 'labels': {'app': '%s'}, 'annotations': {%s}}, %s}"
                         .formatted(
                                 kind.apiVersion(),
                                 kind.kind(),
@@ -233,10 +233,12 @@ final class RandomEdits {
 
     /** Keeps the status, as the API does. */
     private void put(ResourceType type, String text) {
-        Document content = json(text);
-        var _ = RolloutRule.read(content); // An invalid rule would silently stage nothing.
-        var key = new ResourceKey(type, content.namespace(), content.name());
+        Document written = json(text);
+        var _ = RolloutRule.read(written); // An invalid rule would silently stage nothing.
+        var key = new ResourceKey(type, written.namespace(), written.name());
         Optional<StoredObject> before = store.get(key, ReadConsistency.LOCAL);
+        String uid = before.map(old -> old.content().uid()).orElse("uid-" + store.revision());
+        Document content = written.edit(root -> root.withObject("/metadata").put("uid", uid));
         Document merged =
                 before.filter(old -> old.content().has("status") && !content.has("status"))
                         .map(old ->

@@ -78,6 +78,7 @@ class UnplacedCopiesTest {
 
     @Test
     void aDependencyGoesWithItsLastUser() {
+        delete(WEB);
         delete(PLACEMENT);
         federation.advance(Duration.ofMinutes(5));
         assertThat(member.keys()).contains(SETTINGS).doesNotContain(WEB);

@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
@@ -182,6 +183,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
                             members.delete(
                                     member,
                                     new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
+                                    RemovalCause.Reason.DrillEnded.of(drill.name()),
                                     term));
             return step.status();
         } catch (MemberException e) {

@@ -5,6 +5,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -124,6 +125,7 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
 
     /** Deletes the pods first, because the NetworkPolicy must outlast them. */
     private void remove(Document drill, ClusterName member) {
+        RemovalCause cause = RemovalCause.Reason.DrillEnded.of(drill.name());
         List<Document> pods =
                 members.list(
                         member,
@@ -132,12 +134,16 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
                         Map.of(VolumeDrill.LABEL, drill.name()));
         for (Document pod : pods) {
             members.delete(
-                    member, new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()), term);
+                    member,
+                    new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
+                    cause,
+                    term);
         }
         if (pods.isEmpty()) {
             members.delete(
                     member,
                     new ResourceKey(ResourceType.VOLUME_DRILLS, drill.namespace(), drill.name()),
+                    cause,
                     term);
             LOG.info(
                     "event=drill-removed member={} drill={}/{}",

@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
@@ -211,6 +212,7 @@ final class ProtectionFinalizer {
 
     /** Deletes the secondaries' objects and then the primary's, whose failure alone is retried. */
     private void deleteVolumeGroups(GroupView group, Term term) {
+        RemovalCause cause = RemovalCause.Reason.ProtectionEnded.of(group.name());
         ResourceKey key = ApplicationViewReader.volumeGroupKey(group.name());
         Optional<ClusterName> primary = group.grant().or(group::released).map(Grant::primary);
         primary.filter(member ->
@@ -218,11 +220,12 @@ final class ProtectionFinalizer {
                                 .flatMap(found -> found.spec().backup())
                                 .isPresent())
                 .ifPresent(member ->
-                        members.delete(member, BackupCredentials.secretKey(group.name()), term));
+                        members.delete(
+                                member, BackupCredentials.secretKey(group.name()), cause, term));
         for (ClusterName member : group.volumeGroups().keySet()) {
             try {
                 if (!primary.equals(Optional.of(member))) {
-                    members.delete(member, key, term);
+                    members.delete(member, key, cause, term);
                 }
             } catch (MemberException e) {
                 LOG.warn(
@@ -233,7 +236,7 @@ final class ProtectionFinalizer {
             }
         }
         primary.filter(group.reachable()::contains)
-                .ifPresent(member -> members.delete(member, key, term));
+                .ifPresent(member -> members.delete(member, key, cause, term));
     }
 
     private boolean delete(StoredObject stored) {

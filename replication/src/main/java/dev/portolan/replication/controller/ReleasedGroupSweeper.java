@@ -5,6 +5,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -83,10 +84,11 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
             if (isReleased(object)) {
                 GroupName group = GroupName.parse(object.text("spec", "group"));
+                RemovalCause cause = RemovalCause.Reason.ProtectionEnded.of(group);
                 if (object.has("spec", "backup")) {
-                    members.delete(member, BackupCredentials.secretKey(group), term);
+                    members.delete(member, BackupCredentials.secretKey(group), cause, term);
                 }
-                members.delete(member, ApplicationViewReader.volumeGroupKey(group), term);
+                members.delete(member, ApplicationViewReader.volumeGroupKey(group), cause, term);
                 LOG.info("event=volume-group-swept member={} group={}", member, group);
             }
         }

@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
@@ -163,6 +164,8 @@ final class ReplicationEffectRunner {
                                             .delete(
                                                     write.member(),
                                                     BackupCredentials.secretKey(write.group()),
+                                                    RemovalCause.Reason.Superseded.of(
+                                                            write.group()),
                                                     term));
         } catch (MemberException e) {
             LOG.warn(

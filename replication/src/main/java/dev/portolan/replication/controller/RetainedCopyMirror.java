@@ -6,6 +6,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -149,7 +150,8 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                                             copy.group().namespace(),
                                             reader::unfinishedOperations)));
             if (isAbandoned(copy)) {
-                members.delete(member, copy.key(), term);
+                members.delete(
+                        member, copy.key(), RemovalCause.Reason.Expired.of(copy.key()), term);
             } else if (mirror.isEmpty()) {
                 create(copy, ports.clock().instant());
             } else if (!wanted.equals(copy.spec())) {

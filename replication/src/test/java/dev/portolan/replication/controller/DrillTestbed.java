@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -266,7 +267,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
 
     /** Also deletes the object's dependents, as the garbage collector does. */
     @Override
-    public void delete(ClusterName member, ResourceKey key, Term term) {
+    public void delete(ClusterName member, ResourceKey key, RemovalCause cause, Term term) {
         Document deleted = objectsOf(member).remove(key);
         writes.add("-" + deleted.kind());
         lon.values()

@@ -3,6 +3,7 @@ package dev.portolan.replication.fake;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -59,7 +60,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
     }
 
     @Override
-    public void delete(ClusterName member, ResourceKey key, Term term) {
+    public void delete(ClusterName member, ResourceKey key, RemovalCause cause, Term term) {
         requireReachable(member).delete(key.name());
     }
 

@@ -140,6 +140,10 @@ spec:
                       name: {type: string, description: The name of the oldest matching alert.}
                       state: {type: string, enum: [Enforced, Limited, Reported], description: "Limited means that taint and divertTraffic do not apply, because too many members are out. Reported means that no action applies."}
                       actions: {$ref: dev.portolan.AlertActions, description: The actions that the policy asks for.}
+                strays:
+                  type: array
+                  description: The first 500 copies that nothing places in the cluster and that no recorded cause removes. They keep running; see portolan strays.
+                  items: {$ref: dev.portolan.TemplateRef}
                 appliedTypes:
                   type: array
                   description: The resource types that may have been propagated to the cluster, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.

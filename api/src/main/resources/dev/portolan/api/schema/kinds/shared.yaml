@@ -15,6 +15,15 @@ dev.portolan.Condition:
     reason: {type: string, description: "The reason for the status, as one word in CamelCase."}
     message: {type: string, description: A human-readable explanation.}
     lastTransitionTime: {type: string, format: date-time, description: The time at which the status last changed.}
+dev.portolan.TemplateRef:
+  type: object
+  description: One template, as opposed to an earlier or later one of the same name.
+  required: [resource, name]
+  properties:
+    resource: {type: string, description: "The plural and the group, such as deployments.apps."}
+    namespace: {type: string, description: Empty for a cluster-scoped object.}
+    name: {type: string, description: The object's name.}
+    uid: {type: string, description: The template's UID. A copy has it in the annotation portolan.dev/template-uid.}
 dev.portolan.LabelSelector:
   type: object
   description: A label selector. All requirements must match. An empty selector matches everything.

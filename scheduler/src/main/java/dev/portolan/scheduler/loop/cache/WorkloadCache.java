@@ -15,12 +15,12 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ReleaseDefinitions;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 import dev.portolan.scheduler.loop.workload.WorkloadLimits;
 import dev.portolan.scheduler.loop.workload.WorkloadReader;
 

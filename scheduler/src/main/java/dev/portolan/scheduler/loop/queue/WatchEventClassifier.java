@@ -11,13 +11,13 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.DefaultServiceAccount;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ObjectReferences;
 import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.view.OutgoingPods;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.HashMap;
 import java.util.List;

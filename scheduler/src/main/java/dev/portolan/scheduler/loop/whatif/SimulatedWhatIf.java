@@ -18,11 +18,11 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.SchedulingLoop;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 import dev.portolan.scheduler.loop.workload.PodTemplate;
 import dev.portolan.scheduler.loop.workload.WorkloadReader;
 

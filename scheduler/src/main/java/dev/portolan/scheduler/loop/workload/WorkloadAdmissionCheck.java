@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ResourceInterpreter;
 import dev.portolan.model.workload.Workload;

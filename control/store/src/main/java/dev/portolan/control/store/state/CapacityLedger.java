@@ -131,6 +131,10 @@ record CapacityLedger(
         return capacities.get(cluster).isPresent();
     }
 
+    boolean hasClusters() {
+        return capacities.size() > 0;
+    }
+
     /**
      * Returns the resources for which the proposal exceeds both its current reservation and the
      * free capacity. An empty list means that it fits.

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,8 +113,15 @@ final class PlanCommandHandler {
         if (current.isPresent() && current.get().content().isSameJson(commit.placement())) {
             return committed(state, current.get().revision(), List.of());
         }
-        FederationState.Change change = state.put(commit.key(), current, commit.placement());
-        return committed(change.next(), change.event().revision(), List.of(change.event()));
+        List<WatchEvent> events = new ArrayList<>();
+        FederationState.Change change =
+                current.map(before ->
+                                RemovalRecorder.beforeWrite(
+                                        state, before, Optional.of(commit.placement()), events))
+                        .orElse(state)
+                        .put(commit.key(), current, commit.placement());
+        events.add(change.event());
+        return committed(change.next(), change.event().revision(), events);
     }
 
     private static StateTransition committed(

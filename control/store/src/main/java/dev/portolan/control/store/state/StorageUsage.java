@@ -3,6 +3,8 @@ package dev.portolan.control.store.state;
 import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.Optional;
@@ -54,7 +56,7 @@ public final class StorageUsage {
     static StorageUsage of(Iterable<StoredObject> objects) {
         StorageUsage usage = EMPTY;
         for (StoredObject object : objects) {
-            usage = usage.plus(object.key().namespace(), Amount.of(object.content()));
+            usage = usage.plus(object.key(), Amount.of(object.content()));
         }
         return usage;
     }
@@ -72,10 +74,12 @@ public final class StorageUsage {
         return byNamespace.get(namespace).orElse(Amount.ZERO);
     }
 
-    StorageUsage plus(Namespace namespace, Amount change) {
-        if (change.equals(Amount.ZERO)) {
+    /** A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. */
+    StorageUsage plus(ResourceKey key, Amount change) {
+        if (change.equals(Amount.ZERO) || key.type().equals(ResourceType.REMOVALS)) {
             return this;
         }
+        Namespace namespace = key.namespace();
         Amount sum = in(namespace).plus(change);
         return new StorageUsage(
                 total.plus(change),
@@ -85,6 +89,6 @@ public final class StorageUsage {
     }
 
     StorageUsage without(StoredObject object) {
-        return plus(object.key().namespace(), Amount.ZERO.minus(Amount.of(object.content())));
+        return plus(object.key(), Amount.ZERO.minus(Amount.of(object.content())));
     }
 }

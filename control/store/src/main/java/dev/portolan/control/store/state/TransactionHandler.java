@@ -1,6 +1,7 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
@@ -35,9 +36,13 @@ final class TransactionHandler {
         List<StoredObject> objects = new ArrayList<>(currentObjects.size());
         List<WatchEvent> events = new ArrayList<>(currentObjects.size());
         for (int i = 0; i < currentObjects.size(); i++) {
-            Optional<StoredObject> before = currentObjects.get(i);
-            Optional<FederationState.Change> change =
-                    applyWrite(next, transact.writes().get(i), before);
+            Write write = transact.writes().get(i);
+            // An earlier write of the transaction may have changed a Removal.
+            Optional<StoredObject> before =
+                    write.key().type().equals(ResourceType.REMOVALS)
+                            ? next.get(write.key())
+                            : currentObjects.get(i);
+            Optional<FederationState.Change> change = applyWrite(next, write, before, events);
             if (change.isPresent()) {
                 next = change.get().next();
                 events.add(change.get().event());
@@ -87,15 +92,28 @@ final class TransactionHandler {
 
     /** Applies one write. Returns empty for an update that changes nothing. */
     private static Optional<FederationState.Change> applyWrite(
-            FederationState state, Write write, Optional<StoredObject> before) {
+            FederationState state,
+            Write write,
+            Optional<StoredObject> before,
+            List<WatchEvent> events) {
         return switch (write) {
             case Write.Create create ->
                     Optional.of(state.put(create.key(), before, create.content()));
             case Write.Update update ->
                     before.orElseThrow().content().isSameJson(update.content())
                             ? Optional.empty()
-                            : Optional.of(state.put(update.key(), before, update.content()));
-            case Write.Delete delete -> Optional.of(state.remove(before.orElseThrow()));
+                            : Optional.of(
+                                    RemovalRecorder.beforeWrite(
+                                                    state,
+                                                    before.get(),
+                                                    Optional.of(update.content()),
+                                                    events)
+                                            .put(update.key(), before, update.content()));
+            case Write.Delete delete ->
+                    Optional.of(
+                            RemovalRecorder.beforeWrite(
+                                            state, before.orElseThrow(), Optional.empty(), events)
+                                    .remove(before.orElseThrow()));
         };
     }
 }

@@ -1,4 +1,4 @@
-package dev.portolan.scheduler.loop.workload;
+package dev.portolan.model.template;
 
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.policy.HelmMetadata;

@@ -1,0 +1,50 @@
+package dev.portolan.model.cluster;
+
+import java.util.Objects;
+
+/**
+ * The fact in the control cluster's log that justifies deleting an object in a member, or taking
+ * replicas from it. The absence of an object is never such a fact.
+ *
+ * @param source the name of the object or volume group that the fact is about, for people
+ */
+public record RemovalCause(Reason reason, String source) {
+    /** The kinds of cause. The names appear in Removals, logs and metrics. */
+    public enum Reason {
+        Deleted("%s was deleted"),
+        Requested("an administrator has asked to delete %s"),
+        Moved("%s was placed elsewhere"),
+        Preempted("%s was preempted"),
+        Scaled("%s has a smaller share"),
+        Finished("%s has finished"),
+        Unused("%s no longer needs it"),
+        Withdrawn("%s now applies to the control cluster only"),
+        Temporary("%s was sent only for a drill or an older version"),
+        Superseded("%s has changed"),
+        RolledBack("the rollout of %s has withdrawn a version"),
+        Fenced("the volumes of %s are not writable here"),
+        ProtectionEnded("the protection of %s has ended"),
+        DrillEnded("the drill %s no longer needs it"),
+        Expired("the retention of %s has ended");
+
+        private final String format;
+
+        Reason(String format) {
+            this.format = format;
+        }
+
+        /** Returns a cause of this kind. */
+        public RemovalCause of(Object source) {
+            return new RemovalCause(this, source.toString());
+        }
+    }
+
+    public RemovalCause {
+        Objects.requireNonNull(reason, "reason");
+    }
+
+    /** Returns a clause for events and logs. */
+    public String message() {
+        return reason.format.formatted(source);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.portolan.propagation.apply;
+
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.RemovalCause.Reason;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.imports.ImportNames;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the cause for deleting a copy, or for taking replicas from it. Each rests on an object that
+ * the store has, never on one that it lacks: a restored store lacks all that came after its backup.
+ * Pure.
+ */
+final class RemovalRule {
+    /**
+     * The plan for a <i>stray</i>: a copy that nothing places in its member, and no cause removes.
+     */
+    static final CopyPlan STRAY =
+            CopyPlan.waitFor(
+                    ControlFinding.Kind.StrayCopy,
+                    "stays, because nothing places it there and no recorded cause removes it; see"
+                            + " `portolan strays`");
+
+    private RemovalRule() {}
+
+    /** Returns the deletion of a copy that is not placed in its member; empty without a cause. */
+    static Optional<CopyPlan.Delete> ofUnplaced(
+            ResourceKey key, Document copy, ApplyContext context) {
+        return recordOf(key, copy, context)
+                .filter(removal -> !holdsData(key) || removal.givesUpDataIn(context.member()))
+                .flatMap(removal -> removal.causeIn(context.member()))
+                .or(() -> ofDerived(key, copy, context))
+                .or(() -> ofEmptyCopy(key, copy, context))
+                .or(() -> ofOrphaning(key, context))
+                .map(cause -> new CopyPlan.Delete(ManagedMetadata.templateOf(key, copy), cause));
+    }
+
+    /**
+     * Returns the deletion of a copy whose template was deleted, although a new one has its name.
+     */
+    static Optional<CopyPlan.Delete> ofEarlierTemplate(
+            ResourceKey key, Document copy, ApplyContext context) {
+        return recordOf(key, copy, context)
+                .filter(removal -> removal.deletion().isPresent())
+                .map(removal -> new CopyPlan.Delete(removal.template(), Reason.Deleted.of(key)));
+    }
+
+    /**
+     * Returns the cause for lowering a copy's replicas: its share, or else the cause of its
+     * removal.
+     */
+    static Optional<RemovalCause> ofScaleDown(
+            ResourceKey key, Document copy, ApplyContext context) {
+        return context.desiredState()
+                .byKey()
+                .find(key)
+                .filter(_ -> context.isPlacedHere(key))
+                .map(desired -> {
+                    boolean isFenced =
+                            desired.isProtected()
+                                    && desired.asked() > 0
+                                    && desired.shares().getOrDefault(context.member(), 0) == 0;
+                    return (isFenced ? Reason.Fenced : Reason.Scaled).of(key);
+                })
+                .or(() -> ofUnplaced(key, copy, context).map(CopyPlan.Delete::cause));
+    }
+
+    static Optional<Removal> recordOf(ResourceKey key, Document copy, ApplyContext context) {
+        return Removal.find(
+                ManagedMetadata.templateOf(key, copy), context.desiredState().templates());
+    }
+
+    static boolean holdsData(ResourceKey key) {
+        return key.type().equals(ResourceType.VOLUME_CLAIMS)
+                || key.type().equals(ResourceType.VOLUMES);
+    }
+
+    /** An import follows its export, and any other generated object its MemberCluster. */
+    private static Optional<RemovalCause> ofDerived(
+            ResourceKey key, Document copy, ApplyContext context) {
+        if (holdsData(key) || !copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
+            return Optional.empty();
+        }
+        ServiceRef service = ImportNames.importedBy(copy).orElse(null);
+        if (service == null) {
+            return Optional.of(Reason.Superseded.of(MemberCluster.key(context.member())));
+        }
+        ResourceKey imported = service.key(ResourceType.SERVICE_IMPORTS);
+        return Stream.of(imported, service.key(ResourceType.SERVICE_EXPORTS))
+                .filter(context.desiredState()::templateExists)
+                .findFirst()
+                .map(Reason.Superseded::of)
+                .or(() ->
+                        Removal.find(
+                                        TemplateRef.of(imported, ""),
+                                        context.desiredState().templates())
+                                .flatMap(removal -> removal.causeIn(context.member())));
+    }
+
+    /** A copy without replicas, made to adopt orphaned pods, follows its template's Placement. */
+    private static Optional<RemovalCause> ofEmptyCopy(
+            ResourceKey key, Document copy, ApplyContext context) {
+        return context.desiredState()
+                .byKey()
+                .find(key)
+                .filter(desired ->
+                        DesiredObject.SCALABLE_TYPES.contains(key.type())
+                                && copy.at("spec", "replicas").asInt(1) == 0
+                                && desired.uid()
+                                        .equals(ManagedMetadata.templateOf(key, copy).uid()))
+                .map(_ -> Reason.Moved.of(key));
+    }
+
+    /**
+     * A template that is deleted with {@code --cascade=orphan} stays until its copies have gone.
+     */
+    private static Optional<RemovalCause> ofOrphaning(ResourceKey key, ApplyContext context) {
+        return Optional.of(key).filter(context.desiredState()::orphansPods).map(Reason.Deleted::of);
+    }
+}

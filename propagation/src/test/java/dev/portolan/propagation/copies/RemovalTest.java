@@ -1,0 +1,340 @@
+package dev.portolan.propagation.copies;
+
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.propagation.copies.PropagationCostTest.create;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.RemovalCause.Reason;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.KeptDeletions;
+import dev.portolan.propagation.observe.ModelMember;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Follows the causes of deletions from the state machine to the members, and to their collection.
+ */
+class RemovalTest {
+    private static final ClusterName FRA = new ClusterName("fra");
+    private static final ClusterName LON = new ClusterName("lon");
+    private static final ResourceKey DB = key(ResourceType.STATEFUL_SETS, "db");
+    private static final ResourceKey SETTINGS = key(ResourceType.CONFIG_MAPS, "settings");
+    private static final ResourceKey DATA = key(ResourceType.VOLUME_CLAIMS, "data");
+    private static final ResourceKey PLACEMENT = key(ResourceType.PLACEMENTS, "db-statefulset");
+
+    private final ModelMember fra = new ModelMember(FRA);
+    private final ModelMember lon = new ModelMember(LON);
+    private InMemoryStore store = new InMemoryStore();
+    private ModelFederation federation;
+
+    @BeforeEach
+    void propagate() {
+        join();
+        createTemplates("first");
+        place(FRA);
+        elect();
+        assertThat(fra.keys()).contains(DB, SETTINGS, DATA);
+    }
+
+    @AfterEach
+    void closeStore() {
+        store.close();
+    }
+
+    @Test
+    void copiesThatARestoredStoreDoesNotKnowStayAndAreReported() {
+        restoreEmptyBackup();
+
+        assertThat(federation.writes).isEmpty();
+        assertThat(strays())
+                .extracting(TemplateRef::key)
+                .containsExactlyInAnyOrder(DB, SETTINGS, DATA);
+    }
+
+    @Test
+    void aRestoredPlacementElsewhereTakesNothingAway() {
+        restoreEmptyBackup();
+        createTemplates("first");
+        place(LON);
+        settle();
+
+        assertThat(federation.writes).noneMatch(write -> write.startsWith("fra"));
+    }
+
+    @Test
+    void theDeletionOfANamesakeIsNoCause() {
+        restoreEmptyBackup();
+        createTemplates("second");
+        delete(DB, SETTINGS, DATA);
+
+        assertThat(federation.writes).isEmpty();
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void theDeletionOfAPlacementIsNoCause() {
+        federation.writes.clear();
+        delete(PLACEMENT);
+
+        assertThat(federation.writes).isEmpty();
+    }
+
+    @Test
+    void anAdministratorDeletesOneStray() {
+        restoreEmptyBackup();
+        create(
+                store,
+                ResourceType.REMOVALS,
+                Removal.of(TemplateRef.of(DATA, "first"))
+                        .with(List.of(FRA), Reason.Requested.of(DATA))
+                        .toDocument());
+        settle();
+
+        assertThat(federation.writes).containsExactly("fra: DELETE " + DATA);
+        assertThat(strays()).extracting(TemplateRef::key).containsExactlyInAnyOrder(DB, SETTINGS);
+    }
+
+    @Test
+    void dependenciesInheritTheCauseOfAMoveButDataStays() {
+        place(LON);
+        settle();
+
+        assertThat(federation.causes).isEqualTo(Map.of(new CopyKey(FRA, SETTINGS), Reason.Moved));
+        assertThat(fra.find(DB).orElseThrow().at("spec", "replicas").asInt(1)).isZero();
+        assertThat(strays()).isEmpty();
+    }
+
+    @Test
+    void aCauseOutlastsAnOutageAndALeader() {
+        fra.toggleReady();
+        settle();
+        delete(DB, PLACEMENT, DATA);
+        elect();
+        federation.advance(Duration.ofHours(2));
+        assertThat(removals()).containsExactlyInAnyOrder(DB, SETTINGS, DATA);
+
+        fra.toggleReady();
+        settle();
+
+        assertThat(federation.writes)
+                .as("the StatefulSet is not told to retain its claims")
+                .containsExactlyInAnyOrder(
+                        "fra: DELETE " + DB, "fra: DELETE " + SETTINGS, "fra: DELETE " + DATA);
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void aCauseEndsWhenItsMemberLeaves() {
+        fra.toggleReady();
+        settle();
+        delete(DB, PLACEMENT, MemberCluster.key(FRA));
+
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void aCauseEndsWhenTheObjectReturns() {
+        place(LON);
+        place(FRA);
+        settle();
+
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void recordsDoNotPileUpWhileAMemberIsDown() {
+        lon.toggleReady();
+        settle();
+        create(
+                store,
+                SETTINGS.type(),
+                json(
+                        "{'metadata': {'namespace': 'shop', 'name': 'brief', 'creationTimestamp': '%s'}}"
+                                .formatted(federation.now())));
+        delete(key(SETTINGS.type(), "brief"));
+
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void aTemplateThatIsCreatedAgainTakesItsCopyOver() {
+        Stream.of(DB, SETTINGS, DATA)
+                .forEach(key -> store.write(new Write.Delete(key, Optional.empty())));
+        createTemplates("second");
+        settle();
+
+        assertThat(federation.causes).isEmpty();
+        assertThat(ManagedMetadata.templateOf(DATA, fra.find(DATA).orElseThrow()).uid())
+                .isEqualTo("second");
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void theConfigurationOfADrillGoesWithTheDrill() {
+        create(
+                store,
+                ResourceType.PROTECTED_APPLICATIONS,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'db'},
+                         'spec': {'policyRef': 'gold', 'workload': {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db'}}}
+                        """));
+        create(
+                store,
+                ResourceType.RECOVERY_OPERATIONS,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'drill'}, 'spec': {'application': 'db', 'type': 'Drill'},
+                         'status': {'phase': 'Running', 'target': 'lon'}}
+                        """));
+        settle();
+        assertThat(lon.keys()).contains(SETTINGS);
+
+        delete(key(ResourceType.RECOVERY_OPERATIONS, "drill"));
+
+        assertThat(federation.causes)
+                .isEqualTo(Map.of(new CopyKey(LON, SETTINGS), Reason.Temporary));
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void anImportStaysUntilItsExportIsKnownToHaveEnded() {
+        ResourceKey imported = key(ResourceType.SERVICES, "portolan-import-db");
+        lon.put(
+                imported.type(),
+                ManagedMetadata.stamp(
+                        json(
+                                """
+                                {'metadata': {'namespace': 'shop', 'name': 'portolan-import-db',
+                                              'labels': {'portolan.dev/derived': 'import', 'multicluster.kubernetes.io/service-name': 'db'}}}
+                                """),
+                        federation.leader.federation()));
+        settle();
+        assertThat(lon.keys()).contains(imported);
+
+        create(
+                store,
+                ResourceType.SERVICE_EXPORTS,
+                json("{'metadata': {'namespace': 'shop', 'name': 'db'}}"));
+        delete(key(ResourceType.SERVICE_EXPORTS, "db"));
+
+        assertThat(lon.keys()).doesNotContain(imported);
+        assertThat(removals()).isEmpty();
+    }
+
+    private void restoreEmptyBackup() {
+        store.close();
+        store = new InMemoryStore();
+        join();
+        elect();
+    }
+
+    private void join() {
+        for (ClusterName member : List.of(FRA, LON)) {
+            create(
+                    store,
+                    ResourceType.MEMBER_CLUSTERS,
+                    json(
+                            "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
+                                    .formatted(member)));
+        }
+    }
+
+    private void createTemplates(String uid) {
+        String object =
+                "{'apiVersion': '%s', 'kind': '%s', 'metadata': {'namespace': 'shop', 'name': '%s',"
+                        + " 'uid': '%s'}, 'spec': {%s}}";
+        create(
+                store,
+                SETTINGS.type(),
+                json(object.formatted("v1", "ConfigMap", "settings", uid, "")));
+        create(
+                store,
+                DATA.type(),
+                json(object.formatted("v1", "PersistentVolumeClaim", "data", uid, "")));
+        create(
+                store,
+                DB.type(),
+                json(
+                        object.formatted(
+                                "apps/v1",
+                                "StatefulSet",
+                                "db",
+                                uid,
+                                "'volumeClaimTemplates': [{'metadata': {'name': 'log'}}],"
+                                        + " 'persistentVolumeClaimRetentionPolicy': {'whenDeleted':"
+                                        + " 'Delete'}")));
+    }
+
+    private void place(ClusterName member) {
+        Document placement =
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'db-statefulset'},
+                         'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db'},
+                                  'replicas': 1, 'clusters': [{'cluster': '%s', 'replicas': 1}],
+                                  'dependencies': [{'plural': 'configmaps', 'name': 'settings'}, {'plural': 'persistentvolumeclaims', 'name': 'data'}]}}
+                        """
+                                .formatted(member));
+        var _ =
+                store.write(
+                        Write.createOrUpdate(
+                                PLACEMENT, placement, store.get(PLACEMENT, ReadConsistency.LOCAL)));
+    }
+
+    private void elect() {
+        federation =
+                new ModelFederation(
+                        store, Map.of(FRA, fra, LON, lon), new KeptDeletions(), Instant.EPOCH);
+        settle();
+    }
+
+    private void delete(ResourceKey... keys) {
+        Stream.of(keys).forEach(key -> store.write(new Write.Delete(key, Optional.empty())));
+        settle();
+    }
+
+    private void settle() {
+        federation.advance(Duration.ZERO);
+        federation.advance(Duration.ofMinutes(3));
+    }
+
+    private List<TemplateRef> strays() {
+        return federation.snapshot().members().get(FRA).cluster().status().strays();
+    }
+
+    private List<ResourceKey> removals() {
+        return store
+                .list(ResourceType.REMOVALS, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .map(object -> Removal.read(object.content()).template().key())
+                .toList();
+    }
+
+    private static ResourceKey key(ResourceType type, String name) {
+        return new ResourceKey(type, Namespace.of("shop"), name);
+    }
+}
