@@ -172,6 +172,20 @@ tests:
           exp_annotations: {summary: "Member fra has copies that nothing places there.", runbook_url: deploy/prometheus/runbooks/PortolanStrayCopies.md}}]}
   - interval: 1m
     input_series:
+      - {series: 'portolan_placements_deselected{job="portolan",instance="a",namespace="shop"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: PortolanWorkloadsDeselected, eval_time: 4m}
+      - {alertname: PortolanWorkloadsDeselected, eval_time: 7m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop},
+          exp_annotations: {summary: "3 objects in namespace shop have lost their policy.", runbook_url: deploy/prometheus/runbooks/PortolanWorkloadsDeselected.md}}]}
+  - interval: 1m
+    input_series:
+      - {series: 'portolan_placements_awaiting_approval{job="portolan",instance="a",namespace="shop"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: PortolanRemovalNeedsApproval, eval_time: 4m}
+      - {alertname: PortolanRemovalNeedsApproval, eval_time: 7m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, namespace: shop},
+          exp_annotations: {summary: "3 objects in namespace shop wait for the approval of a removal.", runbook_url: deploy/prometheus/runbooks/PortolanRemovalNeedsApproval.md}}]}
+  - interval: 1m
+    input_series:
       - {series: 'portolan_unplaced_replicas{job="portolan",instance="a",namespace="shop"}', values: 3x20}
       - {series: 'portolan_unplaced_replicas{job="portolan",instance="a",namespace="blog"}', values: 0x20}
     alert_rule_test:

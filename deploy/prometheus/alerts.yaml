@@ -146,6 +146,20 @@ groups:
         annotations:
           summary: "Member {{ $labels.member }} has copies that nothing places there."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanStrayCopies.md'
+      - alert: PortolanWorkloadsDeselected
+        expr: max by (job, namespace) (portolan_placements_deselected) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} objects in namespace {{ $labels.namespace }} have lost their policy."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanWorkloadsDeselected.md'
+      - alert: PortolanRemovalNeedsApproval
+        expr: max by (job, namespace) (portolan_placements_awaiting_approval) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} objects in namespace {{ $labels.namespace }} wait for the approval of a removal."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanRemovalNeedsApproval.md'
       - alert: PortolanReplicasUnplaced
         expr: max by (job, namespace) (portolan_unplaced_replicas) > 0
         for: 10m

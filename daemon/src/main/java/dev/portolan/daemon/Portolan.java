@@ -1,6 +1,7 @@
 package dev.portolan.daemon;
 
 import dev.portolan.cli.command.AdoptCommand;
+import dev.portolan.cli.command.ApproveCommand;
 import dev.portolan.cli.command.CompletionCommand;
 import dev.portolan.cli.command.ConsoleCommand;
 import dev.portolan.cli.command.DiffCommand;
@@ -89,6 +90,7 @@ public final class Portolan {
                     DiffCommand.class,
                     WhatIfCommand.class,
                     RebalanceCommand.class,
+                    ApproveCommand.class,
                     DrainCommand.class,
                     RolloutCommand.class,
                     DrCommand.class,

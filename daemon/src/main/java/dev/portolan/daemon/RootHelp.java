@@ -32,6 +32,7 @@ final class RootHelp {
               what-if        Simulate a change, and show which workloads would move
               rollout        Show, approve and retry staged rollouts
               rebalance      Move replicas between clusters to improve the placement
+              approve        Approve the removals that an edit has left waiting
               dr             Show and recover applications with replicated volumes
 
             Import existing workloads:

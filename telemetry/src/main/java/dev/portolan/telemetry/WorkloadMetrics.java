@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.StoredObject;
@@ -38,6 +39,14 @@ final class WorkloadMetrics {
                     "Placed workloads with too few ready replicas.");
     private static final Family SET_ASIDE =
             new Family("portolan_placements_set_aside", "Placed objects that the scheduler skips.");
+    private static final Family DESELECTED =
+            new Family(
+                    "portolan_placements_deselected",
+                    "Placed objects that no policy selects any more.");
+    private static final Family AWAITING_APPROVAL =
+            new Family(
+                    "portolan_placements_awaiting_approval",
+                    "Placed objects whose removal from a member waits for approval.");
     private static final Family SUSPENDED =
             new Family("portolan_placements_suspended", "Placed objects with a suspended copy.");
     private static final Family DRIFTED =
@@ -63,6 +72,8 @@ final class WorkloadMetrics {
             boolean notApplied,
             boolean unhealthy,
             boolean setAside,
+            boolean deselected,
+            boolean awaitingApproval,
             boolean suspended,
             boolean drifted,
             boolean waitingToStart) {
@@ -79,6 +90,8 @@ final class WorkloadMetrics {
                     reasons.contains("NotApplied"),
                     reasons.contains("ReplicasMissing"),
                     reasons.contains(SkippedObjectReporter.REASON),
+                    placement.lostItsPolicy(),
+                    placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval),
                     has(placement, Placement.SUSPENDED, true),
                     has(placement, Placement.DRIFTED, true),
                     has(placement, Placement.STARTED, false));
@@ -108,6 +121,8 @@ final class WorkloadMetrics {
             samples.add(NOT_APPLIED, labels, summary.notApplied());
             samples.add(UNHEALTHY, labels, summary.unhealthy());
             samples.add(SET_ASIDE, labels, summary.setAside());
+            samples.add(DESELECTED, labels, summary.deselected());
+            samples.add(AWAITING_APPROVAL, labels, summary.awaitingApproval());
             samples.add(SUSPENDED, labels, summary.suspended());
             samples.add(DRIFTED, labels, summary.drifted());
             samples.add(WAITING_TO_START, labels, summary.waitingToStart());

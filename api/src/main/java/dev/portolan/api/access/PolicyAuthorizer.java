@@ -209,8 +209,8 @@ final class PolicyAuthorizer {
 
     /**
      * Requires permission to propagate each selected kind. This also applies to replacing or
-     * deleting a policy, which deletes the propagated objects, such as a ResourceQuota that limits
-     * the caller.
+     * deleting a policy, which stops the updates of the propagated objects, such as a ResourceQuota
+     * that limits the caller.
      */
     void checkSelectors(UserIdentity caller, ResourceKey key, Document policy) {
         if (caller.inAdministratorsGroup()) {

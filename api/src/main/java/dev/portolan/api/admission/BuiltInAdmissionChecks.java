@@ -22,6 +22,7 @@ public final class BuiltInAdmissionChecks {
                 new ProtectedWorkloadCheck(),
                 new RolloutCheck(),
                 new PropagationAnnotationCheck(),
+                new RemovalWarnings(kinds),
                 new PolicyTargetWarnings((apiVersion, kind) ->
                         kinds.byKind(apiVersion, kind).map(ServedKind::type)));
     }

@@ -21,6 +21,11 @@ public interface AdmissionCheck {
     /** Checks an object. Must not throw for an object that passed schema validation. */
     Review review(Input input);
 
+    /** Returns the warnings for the deletion of the input's object. */
+    default List<String> warnOfDeletion(Input input) {
+        return List.of();
+    }
+
     /**
      * The input of an admission check.
      *

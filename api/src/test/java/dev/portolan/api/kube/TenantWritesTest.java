@@ -69,7 +69,7 @@ final class TenantWritesTest {
     }
 
     /**
-     * Removing the policy would delete the quota from the members. The annotation {@code
+     * Removing the policy would leave the quota unrepaired in the members. The annotation {@code
      * reserved-until} counts as a delete, because it makes an object expire.
      */
     @Test

@@ -114,8 +114,8 @@ class PersistentDataIT {
         eventually(() -> gamma.exec("pod/books-0", "echo order > /data/log"));
 
         control.run("delete", "placementpolicy/books");
-        awaitDeletion(gamma, "pod/books-0");
-        assertThat(gamma.field("statefulset/books", "{.spec.replicas}")).isEqualTo("0");
+        eventually(() -> assertThat(namespace.events("books", "NotSelected")).isNotEmpty());
+        assertThat(gamma.field("statefulset/books", "{.spec.replicas}")).isEqualTo("1");
         placeOn("alpha, gamma", "books");
         eventually(() -> assertThat(gamma.exec("pod/books-0", "cat /data/log")).isEqualTo("order"));
 
@@ -125,10 +125,10 @@ class PersistentDataIT {
     }
 
     @Test
-    void aStoppedCopyFollowsAChangeToRetain() {
+    void aCopyWithoutAPolicyFollowsAChangeToRetain() {
         LabKubectl gamma = startOnGamma("notes", "Delete");
         control.run("delete", "placementpolicy/notes");
-        awaitDeletion(gamma, "pod/notes-0");
+        eventually(() -> assertThat(namespace.events("notes", "NotSelected")).isNotEmpty());
 
         control.apply(statefulSet("notes", "Retain"));
         control.run("delete", "statefulset/notes");

@@ -127,7 +127,7 @@ class SameAsOneClusterIT {
 
             twins.namespace().control().run("delete", "placementpolicy/all");
             eventually(
-                    () -> assertThat(twins.namespace().events("tls", "NotApplied")).isNotEmpty());
+                    () -> assertThat(twins.namespace().events("tls", "NotSelected")).isNotEmpty());
             twins.awaitSame("secret/tls");
             twins.run("delete secret/tls", "");
             twins.awaitSame("secret/tls");

@@ -40,9 +40,11 @@ final class ConvergenceChecks {
                     .ifPresent(policy -> checkWorkload(template, policy));
         }
         for (Placement placement : objectCache.placements(state)) {
-            if (PolicyOracle.effectivePolicy(state, placement).isEmpty()) {
-                invariants.report(
-                        placement.key() + " still exists although its workload or policy is gone");
+            if (state.get(PolicyOracle.templateKey(placement)).isEmpty()) {
+                invariants.report(placement.key() + " still exists although its workload is gone");
+            } else if (PolicyOracle.effectivePolicy(state, placement).isEmpty()
+                    != placement.lostItsPolicy()) {
+                invariants.report(placement.key() + " is wrong about whether a policy selects it");
             }
         }
         for (MemberModel member : fleet.members()) {

@@ -63,6 +63,8 @@ public final class PlacementSimulation {
         scenario.run(world);
         world.faultTrigger.disable();
         world.clock.advance(SETTLE_TIME);
+        world.users.approveRemovals();
+        world.clock.advance(SETTLE_TIME);
         int decisionsBefore = world.invariants.decisions();
         world.clock.advance(SETTLE_TIME);
         if (world.invariants.decisions() > decisionsBefore) {

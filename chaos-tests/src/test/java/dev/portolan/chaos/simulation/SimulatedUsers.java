@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.LatencyRule;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -63,6 +64,20 @@ final class SimulatedUsers {
             delete(deploymentKey(random.nextInt(WORKLOADS)));
         } else {
             delete(policyKey(random.nextInt(GROUPS)));
+        }
+    }
+
+    /** Approves the removals that wait, and those that follow from them. */
+    void approveRemovals() {
+        for (StoredObject policy : store.state().list(ResourceType.PLACEMENT_POLICIES, SHOP)) {
+            store.put(
+                    policy.key(),
+                    policy.content()
+                            .edit(root ->
+                                    root.withObject("/metadata/annotations")
+                                            .put(
+                                                    PlacementHold.APPROVAL_ANNOTATION,
+                                                    Long.toString(Long.MAX_VALUE))));
         }
     }
 

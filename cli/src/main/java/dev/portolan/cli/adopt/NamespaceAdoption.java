@@ -236,7 +236,7 @@ public record NamespaceAdoption(
     }
 
     private Optional<String> misplacement(Candidate object, @Nullable Placement placement) {
-        if (placement == null || placement.spec().policy().isEmpty()) {
+        if (placement == null || placement.lostItsPolicy()) {
             return Optional.of("has no Placement");
         }
         if (!placement.spec().policy().equals(policyName(namespace, member))) {

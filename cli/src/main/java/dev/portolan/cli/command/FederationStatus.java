@@ -76,7 +76,7 @@ record FederationStatus(
                                                                 ? ""
                                                                 : placement.namespace() + "/")
                                                         + placement.name(),
-                                                placement.status().conditions())
+                                                conditionsToShow(placement))
                                         .limit(1))
                         .toList();
 
@@ -90,6 +90,15 @@ record FederationStatus(
                                 members.stream().flatMap(FederationStatus::problems),
                                 unhealthy.stream())
                         .toList());
+    }
+
+    /** A hold explains the other failed conditions of its Placement. */
+    private static List<Condition> conditionsToShow(Placement placement) {
+        return placement.status().conditions().stream()
+                .filter(condition ->
+                        placement.status().hold().isEmpty()
+                                || condition.type().equals(Placement.SCHEDULED))
+                .toList();
     }
 
     String text() {

@@ -35,7 +35,6 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Tests {@code portolan adopt} against two simulated members. */
 @Timeout(200)
@@ -116,16 +115,18 @@ class AdoptCommandIT {
                         .containsOnlyKeys("new"));
 
         control.delete(PLACEMENT_POLICIES, POLICY);
+        var types =
+                List.of(
+                        DEPLOYMENTS,
+                        STATEFUL_SETS,
+                        DAEMON_SETS,
+                        CRON_JOBS,
+                        SERVICES,
+                        VOLUME_CLAIMS);
+        types.forEach(type ->
+                control.list(type).forEach(template -> control.delete(type, template.name())));
         eventually(() ->
-                assertThat(
-                                Stream.of(
-                                                DEPLOYMENTS,
-                                                STATEFUL_SETS,
-                                                DAEMON_SETS,
-                                                CRON_JOBS,
-                                                SERVICES,
-                                                VOLUME_CLAIMS)
-                                        .flatMap(type -> member.list(type).stream()))
+                assertThat(types.stream().flatMap(type -> member.list(type).stream()))
                         .noneMatch(
                                 object -> object.labels().containsKey("portolan.dev/federation")));
         assertThat(adopt(0, "shop"))

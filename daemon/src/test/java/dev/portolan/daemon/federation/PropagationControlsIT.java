@@ -206,7 +206,7 @@ class PropagationControlsIT {
     }
 
     @Test
-    void aMoveDeletesAKeptCopyAndDeletingThePolicyReleasesIt() {
+    void aMoveDeletesAKeptCopyAndItsMarkOutlivesThePolicy() {
         use("kept");
         control.apply(
                 policy(
@@ -223,13 +223,15 @@ class PropagationControlsIT {
         List<String> pods = london.pods();
         long unmanagedMillicores = unmanagedMillicores();
         control.delete(PLACEMENT_POLICIES, "all");
+        awaitCondition("Scheduled", "False NotSelected");
+        control.delete(DEPLOYMENTS, "web");
 
         awaitReleased(london, DEPLOYMENTS, "web");
         eventually(() ->
                 assertThat(unmanagedMillicores())
                         .isGreaterThanOrEqualTo(unmanagedMillicores + 700));
         eventually(() ->
-                assertThat(control.events("Released"))
+                assertThat(new NamespaceClient(control.client(), Namespace.NONE).events("Released"))
                         .anyMatch(event -> event.contains("the copy in gcp-london stays")));
         assertThat(london.pods()).hasSize(1).isEqualTo(pods);
     }

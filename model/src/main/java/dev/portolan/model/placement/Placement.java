@@ -201,6 +201,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     duplicated
      * @param requestsHeld whether a cluster keeps its earlier reservation, because the pods' larger
      *     requests do not fit
+     * @param hold present while the Placement keeps members that no policy asks for
      */
     @RecordBuilder
     public record Status(
@@ -217,12 +218,26 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<ClusterReplicas> retainedVolumes,
             List<UnhealthyMember> unhealthy,
             Map<ClusterName, Long> formerOrdinals,
-            boolean requestsHeld)
+            boolean requestsHeld,
+            Optional<PlacementHold> hold)
             implements PlacementStatusBuilder.With {
         public static final Status EMPTY =
                 new Status(
-                        List.of(), 0, "", List.of(), Map.of(), List.of(), List.of(), List.of(), 0,
-                        List.of(), List.of(), List.of(), Map.of(), false);
+                        List.of(),
+                        0,
+                        "",
+                        List.of(),
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        false,
+                        Optional.empty());
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
@@ -380,6 +395,16 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             }
         }
         return excess;
+    }
+
+    /** Returns true if the Placement is held for this reason. */
+    public boolean isHeld(PlacementHold.Reason reason) {
+        return status.hold().filter(hold -> hold.reason() == reason).isPresent();
+    }
+
+    /** Returns true if no policy selects the object any more. The spec names the last that did. */
+    public boolean lostItsPolicy() {
+        return isHeld(PlacementHold.Reason.NotSelected);
     }
 
     /** Returns the member clusters in the spec. */

@@ -1,6 +1,7 @@
 package dev.portolan.model.policy;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -110,6 +111,25 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                         "spread cannot be combined with replicas.minClusters or maxClusters: write"
                                 + " them as {by: cluster, minGroups: .., maxGroups: ..}");
             }
+        }
+
+        /** Returns true if the affinity, and a cluster group if there are any, include a member. */
+        public boolean allows(MemberCluster member) {
+            return clusterAffinity.allows(member)
+                    && (clusterGroups.isEmpty()
+                            || clusterGroups.stream()
+                                    .anyMatch(group -> group.clusterAffinity().allows(member)));
+        }
+
+        /**
+         * Returns true if a member has a NoExecute taint, such as a drain, that is not tolerated.
+         */
+        public boolean isEvictedFrom(MemberCluster member) {
+            return member.taints().stream()
+                    .anyMatch(taint ->
+                            taint.effect() == Taint.Effect.NoExecute
+                                    && tolerations.stream()
+                                            .noneMatch(toleration -> toleration.tolerates(taint)));
         }
 
         /** Returns the clusters that any rule names, sorted. */

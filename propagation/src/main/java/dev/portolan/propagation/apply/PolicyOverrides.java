@@ -28,19 +28,25 @@ final class PolicyOverrides {
     private PolicyOverrides() {}
 
     /**
-     * Returns {@link Overrides#UNKNOWN} if a Placement is out of date, which the scheduler is about
-     * to replace or delete.
+     * Returns {@link Overrides#UNKNOWN} if a Placement is out of date, or if all have lost their
+     * policy. Such a Placement does not hold back an object that others still need.
      */
     static Overrides of(
             StoredObject template,
             List<PlacedWorkload> users,
             Function<ResourceKey, Optional<StoredObject>> objects) {
+        List<PlacedWorkload> propagating =
+                users.stream().filter(user -> user.propagates(template.key())).toList();
+        if (!propagating.isEmpty()
+                && propagating.stream().allMatch(user -> user.placement().lostItsPolicy())) {
+            return Overrides.UNKNOWN;
+        }
         Map<String, Optional<PolicyAuthor>> authors = new HashMap<>();
         Optional<PlacementPolicy> own = Optional.empty();
         Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
-        for (PlacedWorkload user : users) {
+        for (PlacedWorkload user : propagating) {
             Optional<ResourceKey> policyKey = user.placement().policyKey();
-            if (policyKey.isEmpty() || !user.propagates(template.key())) {
+            if (policyKey.isEmpty() || user.placement().lostItsPolicy()) {
                 continue;
             }
             Optional<StoredObject> stored = policyKey.flatMap(objects);

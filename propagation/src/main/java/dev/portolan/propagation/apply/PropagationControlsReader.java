@@ -139,6 +139,7 @@ public record PropagationControlsReader(
                 users.stream()
                         .anyMatch(user ->
                                 user.propagates(key)
+                                        && !user.placement().lostItsPolicy()
                                         && user.placement().policyKey().flatMap(objects).isPresent()
                                         && objects.apply(user.workload()).isPresent());
         return isBeingDeleted(key.namespace())

@@ -56,6 +56,7 @@ final class PlacementIndex {
     private record Influence(
             boolean exists,
             String policy,
+            boolean lostItsPolicy,
             List<ClusterName> members,
             List<Placement.Dependency> dependencies,
             Optional<TemplateTraits> template) {}
@@ -192,7 +193,12 @@ final class PlacementIndex {
                 placed,
                 ImmutableCopy.of(references),
                 new Influence(
-                        exists, spec.policy(), placed.members(), spec.dependencies(), traits));
+                        exists,
+                        spec.policy(),
+                        placed.placement().lostItsPolicy(),
+                        placed.members(),
+                        spec.dependencies(),
+                        traits));
     }
 
     private static TemplateTraits traitsOf(StoredObject template) {

@@ -108,15 +108,20 @@ record BudgetReader(
                 List.copyOf(uncounted));
     }
 
+    /** Without a policy, the shares tell: those of a duplicated workload exceed its count. */
     private boolean divides(Placement placement) {
         return placement
                 .policyKey()
+                .filter(_ -> !placement.lostItsPolicy())
                 .flatMap(snapshot.objects()::find)
-                .filter(policy ->
+                .map(policy ->
                         policy.content()
                                 .text("spec", "replicas", "mode")
                                 .equals(ReplicaRule.Mode.Divide.name()))
-                .isPresent();
+                .orElseGet(() ->
+                        placement.members().size() > 1
+                                && ClusterReplicas.total(placement.spec().clusters())
+                                        <= placement.spec().replicas());
     }
 
     private Optional<BudgetCopy> copyIn(MemberView view, boolean isConfirmed, long duplicatedPods) {

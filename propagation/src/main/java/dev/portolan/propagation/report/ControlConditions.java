@@ -204,7 +204,7 @@ final class ControlConditions {
                         .map(ClusterName::value)
                         .collect(Collectors.joining(", "));
         if (unmarked.isEmpty()) {
-            String message = "the copies stay if the template or the policy is deleted";
+            String message = "the copies stay if the template is deleted";
             return Optional.of(
                     Condition.of(Placement.KEPT_ON_DELETE, true, "Marked", message, now));
         }

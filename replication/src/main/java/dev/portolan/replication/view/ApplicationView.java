@@ -320,9 +320,17 @@ public record ApplicationView(
                 .or(() -> workloadDenialIn(member));
     }
 
-    /** Returns the reason why a member would not get the workload's overridden copy. */
+    /** Returns the reason why a member would not get a copy of the workload. */
     public Optional<String> workloadDenialIn(ClusterName member) {
-        return denialIn(member).filter(CopyDenial::isOfWorkload).map(CopyDenial::reason);
+        return denialIn(member)
+                .filter(CopyDenial::isOfWorkload)
+                .map(CopyDenial::reason)
+                .or(() ->
+                        placement
+                                .filter(placed ->
+                                        placed.lostItsPolicy()
+                                                && !placed.members().contains(member))
+                                .map(_ -> "no placement policy selects the workload any more"));
     }
 
     /**
@@ -351,6 +359,7 @@ public record ApplicationView(
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .or(() -> otherClaimsIn(member))
                 .or(() -> denialIn(member).map(CopyDenial::reason))
+                .or(() -> workloadDenialIn(member))
                 .map(reason -> member + " could not run the workload: " + reason);
     }
 

@@ -6,7 +6,10 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
 
-/** Rejects clusters whose API server does not serve every kind that the workload needs. */
+/**
+ * Rejects clusters whose API server does not serve every kind that the workload needs. Existing
+ * copies stay, because a member's discovery may be incomplete.
+ */
 public final class ApiFilter implements ClusterFilter {
     @Override
     public String name() {
@@ -16,7 +19,7 @@ public final class ApiFilter implements ClusterFilter {
     @Override
     public void apply(SchedulingContext context, FilterResults results) {
         context.fleet().lackingApis(context.request().workload().apis()).stream()
-                .forEach(cluster -> results.reject(cluster, FilterResult.EVICT));
+                .forEach(cluster -> results.reject(cluster, FilterResult.KEEP_ONLY));
     }
 
     @Override

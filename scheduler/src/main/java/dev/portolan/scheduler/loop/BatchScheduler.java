@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
@@ -62,6 +63,11 @@ final class BatchScheduler {
      */
     private final GracePeriodTimers nominationGrace = new GracePeriodTimers();
 
+    private final GracePeriodTimers removalDelays = new GracePeriodTimers();
+
+    /** Empty in a what-if query, which shows the outcome after any delay and approval. */
+    private final Optional<IndirectRemovals> removals;
+
     BatchScheduler(
             PlacementDecider decider,
             ClusterCache cache,
@@ -69,7 +75,12 @@ final class BatchScheduler {
             InFlightPlacements inFlight,
             SchedulingView view,
             WorkQueue workQueue,
-            SkippedWorkloadReporter skipped) {
+            SkippedWorkloadReporter skipped,
+            boolean isWhatIf) {
+        this.removals =
+                isWhatIf
+                        ? Optional.empty()
+                        : Optional.of(new IndirectRemovals(cache, removalDelays));
         this.skipped = skipped;
         this.decider = decider;
         this.gangs = new GangScheduling(cache, workloads);
@@ -83,20 +94,22 @@ final class BatchScheduler {
     void clear() {
         dependencyGrace.clear();
         nominationGrace.clear();
+        removals.ifPresent(IndirectRemovals::clear);
     }
 
     void forget(ResourceKey placement) {
         dependencyGrace.remove(placement);
         nominationGrace.remove(placement);
+        removals.ifPresent(held -> held.forget(placement));
         workQueue.forget(placement);
     }
 
     /**
-     * Returns the placements whose wait for dependencies or for nominated capacity has just
-     * expired.
+     * Returns the placements whose wait for dependencies, nominated capacity or further edits has
+     * just expired.
      */
     List<ResourceKey> pollExpired(Instant now) {
-        return Stream.of(dependencyGrace, nominationGrace)
+        return Stream.of(dependencyGrace, nominationGrace, removalDelays)
                 .flatMap(timers -> timers.pollExpired(now).stream())
                 .toList();
     }
@@ -110,7 +123,7 @@ final class BatchScheduler {
     }
 
     Optional<Instant> nextDeadline() {
-        return Stream.of(dependencyGrace, nominationGrace)
+        return Stream.of(dependencyGrace, nominationGrace, removalDelays)
                 .flatMap(timers -> timers.nextDeadline().stream())
                 .min(Instant::compareTo);
     }
@@ -122,9 +135,10 @@ final class BatchScheduler {
                 .toList();
     }
 
-    /** Stops a workload that has lost its policy; see {@link CommitBuilder#stop}. */
-    Optional<SchedulingEffect.Commit> stop(ResourceKey placement, Term term, Instant now) {
-        return commitBuilder.stop(placement, term, now);
+    /** Records that an object has lost its policy; see {@link CommitBuilder#hold}. */
+    Optional<SchedulingEffect.Commit> holdDeselected(
+            ResourceKey placement, Term term, Instant now) {
+        return commitBuilder.hold(placement, PlacementHold.NOT_SELECTED, term, now);
     }
 
     /** See {@link CommitBuilder#evacuate}. */
@@ -213,19 +227,32 @@ final class BatchScheduler {
             if (!gangs.needsInitialPlacement(key) && !inFlight.contains(key)) {
                 dependencyGrace.remove(key);
                 Plan plan = view.decide(decider, candidate.workload(), candidate.policy(), now);
-                workQueue.onDecision(key, plan);
-                effects.addAll(commitBuilder.build(key, candidate, plan, term, now));
+                effects.addAll(commitOrHold(key, candidate, plan, term, now));
             }
         }
         new InitialPlacementBatch(decider, view, inFlight, gangs, selected, now)
                 .schedule(
                         order.stream().filter(gangs::needsInitialPlacement).toList(),
                         key -> !shouldWaitForDependencies(key, require(selected, key), now))
-                .forEach((key, plan) -> {
-                    workQueue.onDecision(key, plan);
-                    effects.addAll(
-                            commitBuilder.build(key, require(selected, key), plan, term, now));
-                });
+                .forEach((key, plan) ->
+                        effects.addAll(commitOrHold(key, require(selected, key), plan, term, now)));
+    }
+
+    private List<SchedulingEffect.Commit> commitOrHold(
+            ResourceKey key, SelectedWorkload candidate, Plan plan, Term term, Instant now) {
+        IndirectRemovals.Held held =
+                removals.flatMap(indirect -> indirect.review(key, candidate.policy(), plan, now))
+                        .orElse(null);
+        if (held == null) {
+            workQueue.onDecision(key, plan);
+            return commitBuilder.build(key, candidate, plan, term, now);
+        }
+        return held
+                .part()
+                .map(part -> commitBuilder.holdPartly(key, part, held.hold(), term, now))
+                .or(() -> commitBuilder.hold(key, held.hold(), term, now))
+                .stream()
+                .toList();
     }
 
     private static SelectedWorkload require(

@@ -83,26 +83,26 @@ public final class SchedulingLoop {
     private Instant lastStepAt = Instant.MIN;
 
     public SchedulingLoop(PlacementDecider decider) {
-        this(decider, _ -> true, RetryQueue.MAX_BACKOFF);
+        this(decider, _ -> true, /* isWhatIf= */ false);
     }
 
     /**
      * Creates a loop for a simulation. The workloads of other namespaces only hold capacity, and
-     * can be preempted. Waiting workloads are retried without a pause.
+     * can be preempted. Waiting workloads are retried without a pause, and no removal is held.
      */
     public SchedulingLoop(PlacementDecider decider, Predicate<Namespace> isScheduled) {
-        this(decider, isScheduled, Duration.ZERO);
+        this(decider, isScheduled, /* isWhatIf= */ true);
     }
 
     private SchedulingLoop(
-            PlacementDecider decider,
-            Predicate<Namespace> isScheduled,
-            Duration maxCapacityBackoff) {
+            PlacementDecider decider, Predicate<Namespace> isScheduled, boolean isWhatIf) {
         this.isScheduled = isScheduled;
-        this.capacityBackoff = new CapacityBackoff(maxCapacityBackoff);
+        this.capacityBackoff =
+                new CapacityBackoff(isWhatIf ? Duration.ZERO : RetryQueue.MAX_BACKOFF);
         this.workQueue = new WorkQueue(cache, workloads, inFlight, view, capacityBackoff);
         this.scheduler =
-                new BatchScheduler(decider, cache, workloads, inFlight, view, workQueue, skipped);
+                new BatchScheduler(
+                        decider, cache, workloads, inFlight, view, workQueue, skipped, isWhatIf);
     }
 
     /**
@@ -163,6 +163,7 @@ public final class SchedulingLoop {
                 inFlight.clear();
                 workloads.pluginResponses().abandonCalls();
                 retries.clear();
+                scheduler.clear();
                 workQueue.addEverything();
             }
             case SchedulingInput.TimerFired timer -> {}
@@ -329,8 +330,9 @@ public final class SchedulingLoop {
         batch.add(selector.select(gangMembers, matcher, now));
         batch.dropped().forEach(scheduler::forget);
         batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
-        batch.stopped()
-                .forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
+        batch.deselected()
+                .forEach(key ->
+                        scheduler.holdDeselected(key, leaderTerm, now).ifPresent(effects::add));
         if (cache.adoptable().isIncomplete()) {
             batch.selected().keySet().removeIf(key -> cache.placement(key).isEmpty());
         }

@@ -1,14 +1,15 @@
 package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.commit.PlacementRenderer;
 import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.status.PolicyStatusReporter;
 import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Matches queued placement keys to their templates (the manifests that users applied) and policies,
- * and determines which placements to schedule, stop or delete. An invalid workload is skipped and
+ * and determines which placements to schedule, hold or delete. An invalid workload is skipped and
  * keeps its placement. Also drives the policy statuses and the warnings about unselected objects.
  * Not thread-safe.
  */
@@ -41,19 +42,18 @@ final class WorkloadSelector {
      *
      * @param selected the workloads to schedule, by placement key
      * @param dropped the placements without a template or a policy
-     * @param stopped the dropped placements that remain, without replicas, to record where their
-     *     volumes are
+     * @param deselected the dropped placements that stay, because their template still exists
      * @param effects the deletions of the other dropped placements, and warnings
      */
     record Batch(
             Map<ResourceKey, SelectedWorkload> selected,
             List<ResourceKey> dropped,
-            List<ResourceKey> stopped,
+            List<ResourceKey> deselected,
             List<SchedulingEffect> effects) {
         void add(Batch other) {
             selected.putAll(other.selected());
             dropped.addAll(other.dropped());
-            stopped.addAll(other.stopped());
+            deselected.addAll(other.deselected());
             effects.addAll(other.effects());
         }
     }
@@ -106,9 +106,10 @@ final class WorkloadSelector {
             policyReporter.recordMatch(key, policy.map(PolicyMatcher::keyOf), now);
             if (template.isEmpty() || policy.isEmpty()) {
                 drop(key, batch);
-                template.ifPresentOrElse(
-                        object -> unselectedReporter.add(key, object, now),
-                        () -> unselectedReporter.remove(key));
+                template.filter(_ -> cache.placement(key).isEmpty())
+                        .ifPresentOrElse(
+                                object -> unselectedReporter.add(key, object, now),
+                                () -> unselectedReporter.remove(key));
             } else {
                 unselectedReporter.remove(key);
                 parseOrSkip(key, template.get(), now)
@@ -133,34 +134,38 @@ final class WorkloadSelector {
                 .min(Instant::compareTo);
     }
 
-    /** Deletes a placement without a template or policy, unless its template still has volumes. */
+    /** Holds a placement that has lost its policy, and deletes one that has lost its template. */
     private void drop(ResourceKey key, Batch batch) {
-        boolean retainsVolumes = retainsVolumes(key);
-        workloads.forget(key);
         skipped.forget(key);
         batch.dropped().add(key);
-        if (retainsVolumes) {
-            batch.stopped().add(key);
+        if (outlivesPolicy(key)) {
+            workloads.tryLoad(key);
+            batch.deselected().add(key);
             return;
         }
+        workloads.forget(key);
         cache.get(key)
                 .map(placement -> new SchedulingEffect.Delete(key, placement.revision()))
                 .ifPresent(batch.effects()::add);
     }
 
-    private boolean retainsVolumes(ResourceKey key) {
-        Optional<Placement> placement =
-                cache.placement(key).filter(found -> !found.replicasWithVolumes().isEmpty());
-        if (placement.isEmpty() || workloads.template(key).isEmpty()) {
+    /**
+     * A new template of the same name inherits no members. A Namespace stays in its members without
+     * a Placement.
+     */
+    private boolean outlivesPolicy(ResourceKey key) {
+        if (cache.placement(key)
+                .filter(found ->
+                        !found.members().isEmpty() || !found.replicasWithVolumes().isEmpty())
+                .isEmpty()) {
             return false;
         }
-        if (workloads.get(key).isEmpty()) {
-            workloads.tryLoad(key);
-        }
+        String owner = PlacementRenderer.ownerUid(cache.get(key).orElseThrow());
         return workloads
-                .get(key)
-                .map(Workload::hasPersistentData)
-                .orElse(!placement.get().status().retainedVolumes().isEmpty());
+                .template(key)
+                .filter(template -> !template.key().type().equals(ResourceType.NAMESPACES))
+                .filter(template -> owner.isEmpty() || owner.equals(template.content().uid()))
+                .isPresent();
     }
 
     private Optional<Workload> parseOrSkip(ResourceKey key, StoredObject template, Instant now) {

@@ -100,7 +100,7 @@ final class FilterTableTest {
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),
                         web().requestWith(aPolicy("p")),
-                        FilterResult.EVICT,
+                        FilterResult.KEEP_ONLY,
                         "fra (Kubernetes \"v1.34.1\") does not serve apps/v1/Deployment; install"
                             + " the CustomResourceDefinition there, or exclude the cluster in the"
                             + " policy"),

@@ -49,9 +49,7 @@ class RetainedVolumesTest {
     @Test
     void remembersTheVolumesWhileNoPolicySelectsTheWorkload() {
         harness.delete(aPolicy("all").document());
-        assertThat(harness.replicasByCluster("orders-statefulset")).isEmpty();
-        assertThat(harness.findPlacement("orders-statefulset").orElseThrow().spec().replicas())
-                .isZero();
+        assertThat(harness.replicasByCluster("orders-statefulset")).isEqualTo(Map.of("fra", 1));
 
         int commits = harness.commitCount();
         harness.with(aCluster("ams"));
@@ -63,17 +61,9 @@ class RetainedVolumesTest {
     }
 
     @Test
-    void deletesStoppedPlacementWhenWorkloadIsDeleted() {
+    void deletesDeselectedPlacementWhenWorkloadIsDeleted() {
         harness.delete(aPolicy("all").document()).delete(orders);
         assertThat(harness.findPlacement("orders-statefulset")).isEmpty();
-    }
-
-    @Test
-    void keepsNoPlacementForUnselectedWorkloadWithoutClaims() {
-        Document policy = aPolicy("web").selecting("apps/v1", "Deployment").document();
-        harness.apply(policy, SchedulingManifests.deployment("web", 1, "100m"));
-        assertThat(harness.findPlacement("web-deployment")).isPresent();
-        assertThat(harness.delete(policy).findPlacement("web-deployment")).isEmpty();
     }
 
     @Test

@@ -40,6 +40,8 @@ public final class SchedulingLoopHarness {
                     Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
                     Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES),
                     Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS),
+                    Map.entry("Proxy", new ResourceType("example.org", "proxies")),
+                    Map.entry("ResourceInterpreter", ResourceType.RESOURCE_INTERPRETERS),
                     Map.entry("Rollout", ResourceType.ROLLOUTS),
                     Map.entry("Job", ResourceType.JOBS),
                     Map.entry("DaemonSet", ResourceType.DAEMON_SETS),

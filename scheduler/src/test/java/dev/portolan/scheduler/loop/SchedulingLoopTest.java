@@ -238,14 +238,6 @@ final class SchedulingLoopTest {
     }
 
     @Test
-    void deletesPlacementWhenPolicyIsDeleted() {
-        harness.with(aCluster("fra")).with(selectAllPolicy()).apply(deployment("web", 1, "100m"));
-        harness.delete(selectAllPolicy().document());
-
-        assertThat(harness.findPlacement("web-deployment")).isEmpty();
-    }
-
-    @Test
     void recreatesManuallyDeletedPlacement() {
         harness.with(aCluster("fra")).with(selectAllPolicy()).apply(deployment("web", 1, "100m"));
         harness.delete(harness.stored("Placement", "web-deployment").orElseThrow().content());

@@ -239,7 +239,7 @@ class StatefulSetOrdinalsTest {
         assertThat(layout()).isEqualTo("aabbbb");
         harness.with(aPolicy("all").selecting("apps/v1", "StatefulSet"));
         harness.delete(evenly().document()).advanceTime(Duration.ofHours(1));
-        assertThat(layout()).isEmpty();
+        assertThat(layout()).isEqualTo("******");
         harness.with(evenly());
         assertThat(layout()).isEqualTo("aabbbb");
     }

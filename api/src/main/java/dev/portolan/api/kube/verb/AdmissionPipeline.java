@@ -155,6 +155,19 @@ final class AdmissionPipeline {
         return new AdmittedObject(admitted, warnings);
     }
 
+    List<String> warnOfDeletion(ResourceRequest request, Document object) {
+        var input =
+                new AdmissionCheck.Input(
+                        request.kind(),
+                        object,
+                        Optional.of(object),
+                        objectLister,
+                        access -> authorizer.allows(request.caller(), access));
+        return admissionChecks.stream()
+                .flatMap(check -> check.warnOfDeletion(input).stream())
+                .toList();
+    }
+
     /**
      * Returns a write as quotas, interpreters and overrides will read it, if a webhook converts it.
      */

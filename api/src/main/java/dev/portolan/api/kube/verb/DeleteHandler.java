@@ -43,6 +43,7 @@ final class DeleteHandler {
     private final DynamicAdmissionStage dynamicAdmission;
     private final TranslationAdmission translation;
     private final ProtectedDataWarnings protectedData;
+    private final AdmissionPipeline pipeline;
     private final boolean collectsGarbage;
     private final InstantSource clock;
 
@@ -54,6 +55,7 @@ final class DeleteHandler {
             DynamicAdmissionStage dynamicAdmission,
             TranslationAdmission translation,
             ProtectedDataWarnings protectedData,
+            AdmissionPipeline pipeline,
             boolean collectsGarbage,
             InstantSource clock) {
         this.store = store;
@@ -63,6 +65,7 @@ final class DeleteHandler {
         this.dynamicAdmission = dynamicAdmission;
         this.translation = translation;
         this.protectedData = protectedData;
+        this.pipeline = pipeline;
         this.collectsGarbage = collectsGarbage;
         this.clock = clock;
     }
@@ -140,7 +143,8 @@ final class DeleteHandler {
             if (finalizers.contains(OrphanFinalizer.NAME)) {
                 authorizer.authorizeOrphanedPods(request.caller(), key);
             }
-            List<String> warnings = protectedData.forDeletionOf(key);
+            List<String> warnings = new ArrayList<>(protectedData.forDeletionOf(key));
+            warnings.addAll(pipeline.warnOfDeletion(request, current.content()));
             Optional<Deletion> deletion = tryDelete(current, finalizers, options);
             if (deletion.isPresent()) {
                 warnings.forEach(ResponseWarnings::add);

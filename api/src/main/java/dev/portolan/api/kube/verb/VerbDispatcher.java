@@ -14,13 +14,16 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -98,6 +101,7 @@ public final class VerbDispatcher {
                         dynamic,
                         translation,
                         new ProtectedDataWarnings(store),
+                        pipeline,
                         collectsGarbage,
                         clock);
     }
@@ -170,10 +174,20 @@ public final class VerbDispatcher {
     }
 
     private static AdmissionCheck.ObjectLister listerOf(ResourceStore store) {
-        return (type, namespace) ->
-                store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
+        return new AdmissionCheck.ObjectLister() {
+            @Override
+            public List<Document> list(ResourceType type, Namespace namespace) {
+                return store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
                         .map(StoredObject::content)
                         .toList();
+            }
+
+            @Override
+            public Optional<Document> find(ResourceType type, Namespace namespace, String name) {
+                return store.get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL)
+                        .map(StoredObject::content);
+            }
+        };
     }
 
     private ApiResponse handleCollection(ResourceRequest resourceRequest) {

@@ -154,6 +154,25 @@ spec:
                       since: {type: string, format: date-time, description: The time since which no replica has stayed ready.}
                       readySince: {type: string, format: date-time, description: The start of a recovery that has not yet lasted long enough to count.}
                       failed: {type: boolean, description: Whether the member gets only the replicas that fit nowhere else.}
+                hold:
+                  type: object
+                  description: Present while the Placement keeps members that no policy asks for.
+                  required: [reason]
+                  properties:
+                    reason: {type: string, enum: [NotSelected, RemovalDelayed, RemovalNeedsApproval], description: "Whether it waits for a policy, for further edits or for `portolan approve`."}
+                    removal:
+                      type: object
+                      description: The removal that waits.
+                      required: [trigger, policy, revision]
+                      properties:
+                        trigger: {type: string, enum: [PolicyEdit, MemberEdit], description: The edit that has led to it.}
+                        policy: {type: string, description: The policy that now selects the object.}
+                        members:
+                          type: array
+                          description: The members that would lose their copy or replicas of it.
+                          items: {$ref: dev.portolan.ClusterName}
+                        stoppedReplicas: {type: integer, format: int32, minimum: 0, description: The replicas that would start nowhere else.}
+                        revision: {type: string, pattern: "^[0-9]+$", description: The lowest value of the policy's annotation portolan.dev/approve-removals that approves it.}
                 formerOrdinals:
                   type: object
                   description: The first ordinal of a StatefulSet in each cluster before it was duplicated. Under Divide, the pods return to these ranges.

@@ -448,7 +448,7 @@ dev.portolan.PlacementPolicySpec:
         onDelete:
           type: string
           enum: [Delete, Keep]
-          description: "Delete, the default, deletes the copies when their template or this policy is deleted. Keep leaves them running, unmanaged. The annotation portolan.dev/on-delete of a template takes precedence."
+          description: "Delete, the default, deletes the copies when their template is deleted. Keep leaves them running, unmanaged. The annotation portolan.dev/on-delete of a template takes precedence."
         drift:
           type: object
           description: The response to changes that are made to a copy in its cluster.

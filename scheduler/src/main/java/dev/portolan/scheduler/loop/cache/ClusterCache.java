@@ -1,5 +1,9 @@
 package dev.portolan.scheduler.loop.cache;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -35,6 +39,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -78,9 +83,24 @@ public final class ClusterCache {
      */
     private final Map<String, String> policyParseErrors = new HashMap<>();
 
+    private final Map<ResourceKey, Integer> policyDigests = new HashMap<>();
+    private final Multiset<PolicyUse> policyUses = HashMultiset.create();
+
+    /** The number of changes to the members' labels and locations. */
+    private long memberEdits;
+
     private final ChangeTracker changes;
     private PolicyMatcher matcher = new PolicyMatcher();
     private Revision revision = Revision.ZERO;
+
+    private record PolicyUse(String policy, boolean hasPods) {
+        static PolicyUse of(Placement placement) {
+            return new PolicyUse(placement.spec().policy(), placement.spec().request().pods() > 0);
+        }
+    }
+
+    /** A version of what users edit to choose a workload's members. Only equality has a meaning. */
+    public record EditVersion(int policy, long members) {}
 
     public ClusterCache(ChangeTracker changes) {
         this.changes = changes;
@@ -94,6 +114,8 @@ public final class ClusterCache {
         placements.clear();
         unplaced.clear();
         policies.clear();
+        policyDigests.clear();
+        policyUses.clear();
         permissions.clear();
         quotas.clear();
         applications.clear();
@@ -111,6 +133,13 @@ public final class ClusterCache {
             return false;
         }
         revision = event.revision();
+        if (event.object().key().type().equals(ResourceType.MEMBER_CLUSTERS)
+                && get(event.object().key())
+                        .filter(before ->
+                                !selectableFields(before).equals(selectableFields(event.object())))
+                        .isPresent()) {
+            memberEdits++;
+        }
         if (event.type() == WatchEvent.Type.DELETED) {
             ResourceKey key = event.object().key();
             indexedRule(key).ifPresent(_ -> changes.invalidateNamespace(key.namespace()));
@@ -119,6 +148,15 @@ public final class ClusterCache {
             put(event.object());
         }
         return true;
+    }
+
+    private static List<JsonNode> selectableFields(StoredObject member) {
+        Document content = member.content();
+        return List.of(
+                content.at("metadata", "labels"),
+                content.at("spec", "provider"),
+                content.at("spec", "region"),
+                content.at("spec", "zones"));
     }
 
     public void put(StoredObject object) {
@@ -156,6 +194,7 @@ public final class ClusterCache {
                     .ifPresent(placement -> indexPlacement(key, placement));
         } else if (isPolicy(type)) {
             permissions.putPolicy(object);
+            policyDigests.put(key, Objects.hash(key, object.content().at("spec").toString()));
 
             parse(object, PlacementPolicy::read)
                     .ifPresentOrElse(
@@ -197,6 +236,7 @@ public final class ClusterCache {
         }
         Placement placement = interner.compact(full);
         placements.put(key, placement);
+        policyUses.add(PolicyUse.of(placement));
         if (placement.status().unplaced() > 0) {
             unplaced.add(key);
         }
@@ -210,8 +250,11 @@ public final class ClusterCache {
         if (isPolicy(key.type())) {
             policyParseErrors.remove(PlacementPolicy.display(key.namespace(), key.name()));
             Optional.ofNullable(policies.remove(key)).ifPresent(matcher::remove);
+            policyDigests.remove(key);
         }
-        placements.remove(key);
+        Optional.ofNullable(placements.remove(key))
+                .map(PolicyUse::of)
+                .ifPresent(policyUses::remove);
         unplaced.remove(key);
         permissions.removePolicy(key);
         quotas.remove(key);
@@ -295,6 +338,20 @@ public final class ClusterCache {
         return policies;
     }
 
+    public EditVersion editVersion(PlacementPolicy policy) {
+        return new EditVersion(
+                policyDigests.getOrDefault(PolicyMatcher.keyOf(policy), 0), memberEdits);
+    }
+
+    /** Returns true if a policy has placed several workloads, or else several other objects. */
+    public boolean placesSeveral(PlacementPolicy policy) {
+        int workloads = policyUses.count(new PolicyUse(policy.display(), true));
+        return (workloads > 0
+                        ? workloads
+                        : policyUses.count(new PolicyUse(policy.display(), false)))
+                > 1;
+    }
+
     public OverridePolicies overridePolicies(Namespace namespace) {
         return OverridePolicies.in(namespace, this::list);
     }
@@ -323,7 +380,9 @@ public final class ClusterCache {
         return skipped.contains(placement);
     }
 
-    /** Returns the parse error of a Placement or of its policy, if there is one. */
+    /**
+     * Returns the parse error of a Placement, its policy or one of its members, if there is one.
+     */
     public Optional<String> parseErrorOf(ResourceKey placement) {
         if (parseErrors.containsKey(placement)) {
             return Optional.of(placement + " is invalid: " + parseErrors.get(placement));
@@ -331,7 +390,17 @@ public final class ClusterCache {
         return placement(placement)
                 .map(found -> found.spec().policy())
                 .filter(policyParseErrors::containsKey)
-                .map(policy -> policy + " is invalid: " + policyParseErrors.get(policy));
+                .map(policy -> policy + " is invalid: " + policyParseErrors.get(policy))
+                .or(() -> placement(placement).flatMap(this::memberParseError));
+    }
+
+    private Optional<String> memberParseError(Placement placement) {
+        return placement.members().stream()
+                .filter(member -> !members.containsKey(member))
+                .map(MemberCluster::key)
+                .filter(parseErrors::containsKey)
+                .findFirst()
+                .map(member -> member + " is invalid: " + parseErrors.get(member));
     }
 
     public Map<ResourceKey, PlacementQuota> quotas() {

@@ -57,11 +57,17 @@ public final class InFlightPlacements {
         return placements.containsKey(key);
     }
 
-    /** Returns true if the key is in flight with the same spec as the stored placement. */
+    /** Returns true if the key is in flight with the same spec and hold as the stored placement. */
     public boolean matchesStored(ResourceKey key, Optional<Placement> stored) {
         Placement inFlight = placements.get(key);
         return inFlight != null
-                && stored.filter(placement -> placement.spec().equals(inFlight.spec())).isPresent();
+                && stored.filter(placement ->
+                                placement.spec().equals(inFlight.spec())
+                                        && placement
+                                                .status()
+                                                .hold()
+                                                .equals(inFlight.status().hold()))
+                        .isPresent();
     }
 
     /** Returns true if the key is in flight with fewer replicas than the stored placement. */

@@ -76,7 +76,8 @@ public final class ModelInterner {
                                 internAll(status.retainedVolumes()),
                                 status.unhealthy(),
                                 status.formerOrdinals(),
-                                status.requestsHeld())));
+                                status.requestsHeld(),
+                                status.hold())));
     }
 
     Workload compact(Workload workload) {

@@ -170,6 +170,16 @@ public final class WorkloadCache {
      */
     public Workload load(ResourceKey placement, StoredObject template) {
         Workload workload = interner.compact(read(template.content()));
+        if (workload.request().pods() == 0
+                && ResourceType.groupOf(workload.ref().apiVersion()).contains(".")
+                && cache.placement(placement)
+                        .filter(placed -> placed.spec().request().pods() > 0)
+                        .isPresent()) {
+            throw new DocumentException(
+                    "kind",
+                    "it was placed as a workload, but its ResourceInterpreter is gone; apply that"
+                            + " again, or delete the Placement");
+        }
         if (workload.gang().isPresent()
                 && !get(placement)
                         .flatMap(GangScheduling::keyOf)

@@ -8,10 +8,12 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -94,6 +96,12 @@ public final class CommitBuilder {
         List<SchedulingEffect.Commit> commits = new ArrayList<>();
         if (cache.isSkipped(key)
                 || !result.victims().isEmpty()
+                || cache.get(key)
+                        .filter(stored ->
+                                selected.template().created().isAfter(stored.created())
+                                        && !PlacementRenderer.ownerUid(stored)
+                                                .equals(selected.template().content().uid()))
+                        .isPresent()
                 || cache.placement(key)
                         .filter(current ->
                                 PlacementRenderer.isUnchanged(current, plan, result.nominated()))
@@ -120,24 +128,40 @@ public final class CommitBuilder {
     }
 
     /**
-     * Returns the commit that stops a workload without a policy and records where its volumes are,
-     * or empty if that is done or in flight. The placement and its template must exist.
+     * Returns the commit that records a hold and leaves the decision as it is, or empty if that is
+     * done or in flight. The placement and its template must exist.
      */
-    public Optional<SchedulingEffect.Commit> stop(ResourceKey key, Term term, Instant now) {
+    public Optional<SchedulingEffect.Commit> hold(
+            ResourceKey key, PlacementHold hold, Term term, Instant now) {
         Placement current = cache.placement(key).orElseThrow();
-        if (inFlight.contains(key)
-                || (current.spec().policy().isEmpty() && current.spec().clusters().isEmpty())) {
-            return Optional.empty();
-        }
-        StoredObject template = workloads.template(key).orElseThrow();
-        Optional<StoredObject> stored = cache.get(key);
-        String reason =
-                "stopped because no policy selects the workload; its volumes remain on "
-                        + MessageText.list(current.replicasWithVolumes().keySet());
+        boolean isRecorded =
+                current.status().hold().equals(Optional.of(hold))
+                        && !cache.isSkipped(key)
+                        && cache.members().keySet().containsAll(current.members());
+        return isRecorded || inFlight.contains(key)
+                ? Optional.empty()
+                : Optional.of(
+                        commitHeld(key, cache.get(key).orElseThrow().content(), hold, term, now));
+    }
+
+    /** Returns the commit of the part of a decision that does not wait for a held removal. */
+    public SchedulingEffect.Commit holdPartly(
+            ResourceKey key, Plan part, PlacementHold hold, Term term, Instant now) {
         PlacementRenderer.Rendered next =
-                PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
-        return Optional.of(
-                beginCommit(key, next, warning(template, "VolumesRetained", reason), term));
+                render(key, workloads.template(key).orElseThrow(), part, List.of(), now);
+        return commitHeld(key, next.content(), hold, term, now);
+    }
+
+    private SchedulingEffect.Commit commitHeld(
+            ResourceKey key, Document content, PlacementHold hold, Term term, Instant now) {
+        return beginCommit(
+                key,
+                PlacementRenderer.held(content, hold, cache.members().keySet(), now),
+                warning(
+                        workloads.template(key).orElseThrow(),
+                        hold.reason().name(),
+                        hold.describe()),
+                term);
     }
 
     /**
@@ -149,6 +173,8 @@ public final class CommitBuilder {
         Placement current = cache.placement(key).orElse(null);
         if (current == null
                 || inFlight.contains(key)
+                || current.status().hold().isPresent()
+                || cache.parseErrorOf(key).isPresent()
                 || current.members().stream().noneMatch(this::mayEvict)) {
             return Optional.empty();
         }
@@ -285,22 +311,7 @@ public final class CommitBuilder {
             Term term,
             Instant now) {
         StoredObject template = selected.template();
-        Optional<StoredObject> stored = cache.get(key);
-        sequence = plan.basedOn().equals(lastBaseRevision) ? sequence + 1 : 0;
-        lastBaseRevision = plan.basedOn();
-        PlacementRenderer.Rendered next =
-                PlacementRenderer.render(
-                        plan,
-                        nominated,
-                        selected.policy().spec().plugins().isEmpty()
-                                ? List.of()
-                                : workloads.pluginResponses().get(key),
-                        template,
-                        stored,
-                        now,
-                        sequence);
-        SizeLimit.require(
-                "the Placement", next.content().memoryBytes(), MAX_PLACEMENT_BYTES, "bytes");
+        PlacementRenderer.Rendered next = render(key, template, plan, nominated, now);
         SchedulingEffect.Commit commit = beginCommit(key, next, eventFor(template, plan), term);
         boolean repeats =
                 !cache.isSkipped(key)
@@ -308,6 +319,30 @@ public final class CommitBuilder {
                                 .filter(current -> repeatsShortfall(current, plan))
                                 .isPresent();
         return new SchedulingEffect.Commit(commit.commit(), commit.event(), repeats);
+    }
+
+    private PlacementRenderer.Rendered render(
+            ResourceKey key,
+            StoredObject template,
+            Plan plan,
+            List<ClusterReplicas> nominated,
+            Instant now) {
+        sequence = plan.basedOn().equals(lastBaseRevision) ? sequence + 1 : 0;
+        lastBaseRevision = plan.basedOn();
+        PlacementRenderer.Rendered next =
+                PlacementRenderer.render(
+                        plan,
+                        nominated,
+                        plan.policy().spec().plugins().isEmpty()
+                                ? List.of()
+                                : workloads.pluginResponses().get(key),
+                        template,
+                        cache.get(key),
+                        now,
+                        sequence);
+        SizeLimit.require(
+                "the Placement", next.content().memoryBytes(), MAX_PLACEMENT_BYTES, "bytes");
+        return next;
     }
 
     /** Returns true if the same replicas stay unplaced, and only the excluded clusters differ. */

@@ -8,6 +8,7 @@ import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PluginResponse;
@@ -22,7 +23,6 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -81,6 +81,7 @@ public final class PlacementRenderer {
         Placement.Spec currentSpec = current.spec();
         Placement.Spec nextSpec = spec(plan, currentSpec.madeAt(), currentSpec.turn());
         return !currentSpec.basedOn().equals(Revision.ZERO)
+                && current.status().hold().isEmpty()
                 && nextSpec.workload().equals(currentSpec.workload())
                 && nextSpec.policy().equals(currentSpec.policy())
                 && nextSpec.replicas() == currentSpec.replicas()
@@ -136,9 +137,11 @@ public final class PlacementRenderer {
         ObjectNode root =
                 stored.map(object -> object.content().mutableCopy())
                         .orElseGet(() -> newObject(plan.workload(), template, now));
+        setOwner(root, plan.workload(), template.content().uid());
         root.putPOJO("spec", next.spec());
         ObjectNode status = root.withObject("/status");
         status.putPOJO("conditions", next.status().conditions());
+        status.remove("hold");
         status.put("unplaced", plan.unplaced());
         status.put("reason", plan.reason());
         status.putPOJO("verdicts", next.status().verdicts());
@@ -204,21 +207,25 @@ public final class PlacementRenderer {
         return Rendered.of(root);
     }
 
-    /** Returns a placement without policy and replicas that still records where the volumes are. */
-    static Rendered stopped(StoredObject stored, String reason, Instant now) {
-        Placement before = Placement.read(stored.content());
+    /** Returns a placement that says why it is held. It loses only members that have unjoined. */
+    static Rendered held(
+            Document content, PlacementHold hold, Set<ClusterName> joined, Instant now) {
+        Placement before = Placement.read(content);
         Condition unscheduled =
                 Condition.of(
-                        Placement.SCHEDULED, false, UnselectedObjectReporter.REASON, reason, now);
-        ObjectNode root = stored.content().mutableCopy();
-        overrideClusters(root, List.of());
-        root.withObject("/spec").put("policy", "").put("replicas", 0);
+                        Placement.SCHEDULED, false, hold.reason().name(), hold.describe(), now);
+        ObjectNode root = content.mutableCopy();
+        if (!joined.containsAll(before.members())) {
+            overrideClusters(
+                    root,
+                    before.spec().clusters().stream()
+                            .filter(share -> joined.contains(share.cluster()))
+                            .toList());
+        }
         ObjectNode status = root.withObject("/status");
-        status.remove(List.of("nominated", "preempted", "verdicts", "refusals", "opinions"));
-        status.put("unplaced", 0).put("reason", reason);
-        setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
-        status.set(
-                "history", Json.array(prependToHistory(before.status(), List.of(), reason, now)));
+        status.remove("nominated");
+        status.put("reason", unscheduled.message());
+        status.set("hold", Json.tree(hold));
         status.set("conditions", Json.array(unscheduled.mergeInto(before.status().conditions())));
         return Rendered.of(root);
     }
@@ -323,7 +330,8 @@ public final class PlacementRenderer {
                 existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()),
                 before.unhealthy(),
                 existing.map(current -> formerOrdinals(current, plan)).orElse(Map.of()),
-                plan.requestsHeld());
+                plan.requestsHeld(),
+                Optional.empty());
     }
 
     /**
@@ -401,8 +409,20 @@ public final class PlacementRenderer {
         metadata.put(
                 "creationTimestamp",
                 now.truncatedTo(java.time.temporal.ChronoUnit.SECONDS).toString());
+        return root;
+    }
+
+    /**
+     * Returns the UID of the template that a placement was last decided for; empty if it has none.
+     */
+    public static String ownerUid(StoredObject placement) {
+        return placement.content().at("metadata", "ownerReferences").path(0).path("uid").asText();
+    }
+
+    private static void setOwner(ObjectNode root, Workload workload, String ownerUid) {
         if (!ownerUid.isEmpty()) {
-            metadata.putArray("ownerReferences")
+            root.withObjectProperty("metadata")
+                    .putArray("ownerReferences")
                     .addObject()
                     .put("apiVersion", workload.ref().apiVersion())
                     .put("kind", workload.ref().kind())
@@ -410,6 +430,5 @@ public final class PlacementRenderer {
                     .put("uid", ownerUid)
                     .put("controller", true);
         }
-        return root;
     }
 }

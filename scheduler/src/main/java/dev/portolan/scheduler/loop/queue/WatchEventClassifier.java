@@ -6,6 +6,7 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -83,7 +84,10 @@ public final class WatchEventClassifier {
         }
         if (ClusterCache.isPolicy(type) || OverridePolicy.isType(type)) {
 
-            if (!differs(event, "spec") && !differs(event, "status", PolicyAuthor.FIELD)) {
+            if (!differs(event, "spec")
+                    && !differs(event, "status", PolicyAuthor.FIELD)
+                    && !differs(
+                            event, "metadata", "annotations", PlacementHold.APPROVAL_ANNOTATION)) {
                 return Scope.NOTHING;
             }
             // A tenant's selectors are evaluated only at its turn in the fair queue.

@@ -2,7 +2,6 @@ package dev.portolan.scheduler.loop.queue;
 
 import com.google.common.collect.Lists;
 
-import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
@@ -246,13 +245,10 @@ public final class WorkQueue {
     /** Returns true if all replicas are placed, and no taint such as a drain evicts any of them. */
     private boolean isSettled(Placement placement, PlacementPolicy policy) {
         return placement.status().unplaced() == 0
+                && placement.status().hold().isEmpty()
                 && placement.spec().clusters().stream()
                         .flatMap(share -> Stream.ofNullable(cache.members().get(share.cluster())))
-                        .flatMap(member -> member.taints().stream())
-                        .filter(taint -> taint.effect() == Taint.Effect.NoExecute)
-                        .allMatch(taint ->
-                                policy.spec().tolerations().stream()
-                                        .anyMatch(toleration -> toleration.tolerates(taint)));
+                        .noneMatch(policy.spec()::isEvictedFrom);
     }
 
     /** Queues the objects in a namespace, and the Namespace itself. */

@@ -99,6 +99,7 @@ public final class RebalancePlanner implements RebalancePreview {
                 && !policy.spec().replicas().avoidDisruption()
                 && cache.placement(Placement.key(workload.ref()))
                         .filter(placement -> placement.status().nominated().isEmpty())
+                        .filter(placement -> placement.status().hold().isEmpty())
                         // A move between ranges of ordinals would part other pods from their
                         // claims.
                         .filter(placement ->

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.status;
 
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class UnselectedObjectReporter {
     static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
-    public static final String REASON = "NotSelected";
+    public static final String REASON = PlacementHold.Reason.NotSelected.name();
 
     private record PendingWarning(ResourceKey template, Instant dueAt) {}
 

@@ -1,0 +1,107 @@
+package dev.portolan.api.admission;
+
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tests the numbers, the bound and the privacy of the warnings about removals. */
+class RemovalWarningsTest {
+    private static final KindRegistry KINDS = KindRegistry.federation();
+
+    private final Document policy = aPolicy("all").document();
+    private final Map<ResourceType, List<Document>> stored =
+            new HashMap<>(
+                    Map.of(
+                            ResourceType.PLACEMENTS, List.of(placement("apps/v1", "Deployment")),
+                            ResourceType.PLACEMENT_POLICIES, List.of(policy),
+                            ResourceType.MEMBER_CLUSTERS,
+                                    List.of(aCluster("fra").document(), aCluster("lon").document()),
+                            ResourceType.DEPLOYMENTS,
+                                    List.of(
+                                            Document.wrap(
+                                                    ObjectSkeleton.of(
+                                                            "apps/v1",
+                                                            "Deployment",
+                                                            new ResourceKey(
+                                                                    ResourceType.DEPLOYMENTS,
+                                                                    Namespace.of("shop"),
+                                                                    "web"))))));
+    private boolean mayList = true;
+
+    @Test
+    void countsTheDeselectedOnlyForACallerWhoMayListThem() {
+        assertThat(delete(policy))
+                .singleElement()
+                .asString()
+                .startsWith("no policy would select 1 workload (5 replicas)");
+        mayList = false;
+        assertThat(delete(policy)).isEmpty();
+    }
+
+    @Test
+    void judgesByThePolicyThatTakesOver() {
+        stored.put(
+                ResourceType.PLACEMENT_POLICIES,
+                List.of(policy, aPolicy("rest").onClusters("fra").document()));
+        assertThat(delete(policy))
+                .singleElement()
+                .asString()
+                .startsWith("this takes 1 workload (3 replicas) out");
+    }
+
+    @Test
+    void countsTheObjectsOfADefinitionUpToABound() {
+        stored.put(
+                ResourceType.PLACEMENTS,
+                Collections.nCopies(10_001, placement("example.org/v1", "Proxy")));
+        Document definition =
+                Document.parse(
+                        """
+                        {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+                         "spec": {"group": "example.org", "names": {"kind": "Proxy"}}}
+                        """);
+        assertThat(delete(definition))
+                .containsExactly(
+                        "this deletes 10000 workloads (50000 replicas) in the members",
+                        "only 10000 of 10001 placed objects were checked for removals");
+    }
+
+    private List<String> delete(Document object) {
+        return new RemovalWarnings(KINDS)
+                .warnOfDeletion(
+                        new AdmissionCheck.Input(
+                                KINDS.byKind(object.apiVersion(), object.kind()).orElseThrow(),
+                                object,
+                                Optional.of(object),
+                                (type, _) -> stored.getOrDefault(type, List.of()),
+                                _ -> mayList));
+    }
+
+    private static Document placement(String apiVersion, String kind) {
+        return Document.parse(
+                """
+                {"metadata": {"namespace": "shop", "name": "web"},
+                 "spec": {"workload": {"apiVersion": "%s", "kind": "%s", "name": "web"},
+                  "policy": "PlacementPolicy shop/all", "replicas": 5, "request": {"pods": "1"},
+                  "clusters": [{"cluster": "fra", "replicas": 2}, {"cluster": "lon", "replicas": 3}]}}
+                """
+                        .formatted(apiVersion, kind));
+    }
+}

@@ -1,0 +1,103 @@
+package dev.portolan.scheduler.loop;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.workload.Workload;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The copies and replicas that a plan takes away, other than by scaling, a drain or a failover.
+ * Pure.
+ *
+ * @param kept the shares that the losing members have while the removal waits
+ * @param stoppedReplicas the lost replicas that start nowhere else
+ * @param isUrgent whether the plan also follows the template, a drain or a failover
+ */
+record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUrgent) {
+
+    /**
+     * @param mustLeave tests whether a drain or a failure takes replicas off a member
+     */
+    static PlannedLoss of(Placement current, Plan plan, Predicate<ClusterName> mustLeave) {
+        Placement.Spec spec = current.spec();
+        int before = spec.templateReplicas().orElse(spec.replicas());
+        int after = plan.workload().replicas();
+        IntToLongFunction scaled = count -> before == 0 ? count : (long) count * after / before;
+        Map<ClusterName, Integer> next = new HashMap<>();
+        plan.clusters().forEach(share -> next.put(share.cluster(), share.replicas()));
+        int total = ClusterReplicas.total(spec.clusters());
+        // A duplicated copy may be smaller than the template, since it does not grow while it
+        // waits.
+        int copySize = total > before ? after : 0;
+        ToIntFunction<ClusterReplicas> afterScaling =
+                share ->
+                        (int)
+                                Math.min(
+                                        share.replicas(),
+                                        Math.max(copySize, scaled.applyAsLong(share.replicas())));
+        long shortfall =
+                Math.max(
+                                scaled.applyAsLong(total),
+                                spec.clusters().stream().mapToInt(afterScaling).sum())
+                        - ClusterReplicas.total(plan.clusters());
+        List<ClusterReplicas> kept = new ArrayList<>();
+        int lost = 0;
+        boolean evacuates = false;
+        for (ClusterReplicas share : spec.clusters()) {
+            int due = afterScaling.applyAsInt(share);
+            int missing = due - next.getOrDefault(share.cluster(), 0);
+            boolean leaves = !next.containsKey(share.cluster());
+            if (!leaves && missing <= 0) {
+                continue;
+            }
+            if (mustLeave.test(share.cluster())) {
+                evacuates = true;
+            } else if (leaves || shortfall > 0) {
+                kept.add(
+                        ClusterReplicas.of(
+                                share.cluster(), due, spec.requestOf(share), plan.workload()));
+                lost += missing;
+            }
+        }
+        return new PlannedLoss(
+                kept,
+                Math.clamp(shortfall, 0, lost),
+                evacuates || before != after || hasNewNeeds(current, plan.workload()));
+    }
+
+    private static boolean hasNewNeeds(Placement current, Workload workload) {
+        return !current.spec().request().equals(workload.request())
+                || !current.spec().dependencies().stream()
+                        .map(dependency -> dependency.key(current.namespace()))
+                        .collect(Collectors.toSet())
+                        .containsAll(workload.dependencies());
+    }
+
+    List<ClusterName> members() {
+        return kept.stream().map(ClusterReplicas::cluster).toList();
+    }
+
+    /** Returns the plan without this loss. */
+    Plan revertIn(Plan plan, Placement current) {
+        Map<ClusterName, ClusterReplicas> shares = new TreeMap<>();
+        Stream.concat(plan.clusters().stream(), kept.stream())
+                .forEach(share -> shares.put(share.cluster(), share));
+        Map<ClusterName, Long> ordinals = new HashMap<>(plan.ordinals());
+        members()
+                .forEach(member ->
+                        ordinals.compute(member, (_, _) -> current.spec().ordinals().get(member)));
+        return plan.withClusters(List.copyOf(shares.values())).withOrdinals(ordinals);
+    }
+}

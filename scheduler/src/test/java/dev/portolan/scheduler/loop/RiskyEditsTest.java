@@ -1,0 +1,269 @@
+package dev.portolan.scheduler.loop;
+
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
+import dev.portolan.model.placement.PlacementHold.Reason;
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.Document;
+import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.SchedulerProfile;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests what edits of policies and members, and missing input, do to running workloads. */
+class RiskyEditsTest {
+    private static final String WEB = "web-deployment";
+    private static final List<String> MEMBERS = List.of("ams", "fra", "lon");
+
+    private final Scheduler scheduler = new Scheduler(SchedulerProfile.standard());
+    private SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(scheduler)
+                    .with(gold("ams"), gold("fra"), gold("lon"))
+                    .apply(
+                            onGold(all()),
+                            deployment("web", 2, "10m"),
+                            deployment("cart", 2, "10m"),
+                            SchedulingManifests.configMap("rules"));
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeletedOrMistypedPolicyLeavesTheDecisionUntilTheTemplateGoes(boolean isDeleted) {
+        Placement.Spec before = web().spec();
+        if (isDeleted) {
+            harness.delete(all().document());
+        } else {
+            harness.with(aPolicy("all").selecting("apps/v1", "Deploymnet"));
+        }
+        settle();
+        assertThat(harness.events)
+                .filteredOn(event -> event.involvedObject().key().name().equals("web"))
+                .extracting(event -> event.reason())
+                .containsExactly("Placed", "NotSelected");
+        electAnotherLeader();
+
+        assertThat(web().spec()).isEqualTo(before);
+        assertThat(web().lostItsPolicy()).isTrue();
+        assertThat(web().isTrue(Placement.SCHEDULED)).isFalse();
+        assertThat(harness.delete(deployment("cart", 2, "10m")).findPlacement("cart-deployment"))
+                .isEmpty();
+
+        harness.apply(onGold(all()));
+        assertThat(web().status().hold()).isEmpty();
+        assertThat(web().isTrue(Placement.SCHEDULED)).isTrue();
+    }
+
+    @Test
+    void aNewTemplateOfTheSameNameInheritsNoMembers() {
+        harness.delete(all().document())
+                .apply(
+                        deployment("web", 3, "10m")
+                                .edit(root -> root.withObject("/metadata").put("uid", "other")));
+        assertThat(harness.findPlacement(WEB)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unlabellingAllMembersOneByOneRemovesNothing(boolean divides) {
+        harness.apply(
+                onGold(divides ? all().dividing(ReplicaRule.Division.Even) : all()),
+                deployment("web", 6, "10m"));
+        settle();
+        approve();
+        Map<String, Integer> before = harness.replicasByCluster(WEB);
+        for (boolean restores : List.of(false, true)) {
+            for (String member : MEMBERS) {
+                harness.with(restores ? gold(member) : aCluster(member))
+                        .advanceTime(Duration.ofSeconds(7));
+                assertThat(harness.replicasByCluster(WEB)).isEqualTo(before);
+            }
+            settle();
+            assertThat(harness.replicasByCluster(WEB)).isEqualTo(before);
+            assertThat(harness.replicasByCluster("rules-configmap")).containsOnlyKeys(MEMBERS);
+            assertThat(web().status().hold()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSmallRemovalProceedsAfterTheDelay() {
+        harness.with(aCluster("ams")).advanceTime(PlacementHold.EDIT_DELAY.minusSeconds(1));
+        assertThat(web().isHeld(Reason.RemovalDelayed)).isTrue();
+        harness.advanceTime(Duration.ofSeconds(1));
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys("fra", "lon");
+        assertThat(web().status().hold()).isEmpty();
+    }
+
+    @Test
+    void aLargeRemovalWaitsForAnApprovalThatCoversNoLaterOne() {
+        holdElevenReplicas();
+        electAnotherLeader();
+        assertThat(harness.replicasByCluster("rules-configmap")).containsOnlyKeys(MEMBERS);
+        assertThat(web().status().reason()).contains("stops 9 replicas in ams", "portolan approve");
+
+        approve();
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys("fra", "lon");
+        assertThat(harness.replicasByCluster("rules-configmap")).containsOnlyKeys("fra", "lon");
+
+        harness.with(aCluster("fra"));
+        settle();
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+        harness.with(gold("fra"));
+        assertThat(web().status().hold()).isEmpty();
+    }
+
+    @Test
+    void scalingAndDrainsNeitherWaitForAnApprovalNorReplaceIt() {
+        holdElevenReplicas();
+        harness.apply(deployment("web", 12, "10m"));
+        assertThat(harness.replicasByCluster(WEB))
+                .isEqualTo(Map.of("ams", 9, "fra", 12, "lon", 12));
+        harness.apply(deployment("web", 10, "10m"));
+        assertThat(harness.replicasByCluster(WEB))
+                .isEqualTo(Map.of("ams", 9, "fra", 10, "lon", 10));
+        harness.apply(deployment("web", 4, "10m"))
+                .with(gold("fra").withTaint("drain", "", Taint.Effect.NoExecute));
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 4, "lon", 4));
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+    }
+
+    @Test
+    void dividingManyDuplicatedReplicasNeedsApprovalButMovingThemDoesNot() {
+        harness.apply(deployment("web", 60, "10m"))
+                .apply(onGold(all().dividing(ReplicaRule.Division.Even)));
+        settle();
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+        approve();
+        harness.with(aCluster("ams"));
+        settle();
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("fra", 30, "lon", 30));
+    }
+
+    @Test
+    void aPolicyForOneWorkloadRemovesAtOnce() {
+        harness.delete(deployment("cart", 2, "10m"))
+                .apply(deployment("web", 20, "10m"))
+                .with(all().onClusters("fra"));
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys("fra");
+    }
+
+    @Test
+    void aKubeFedPlacementFollowsTheLabelsAtOnce() {
+        harness.apply(
+                        onGold(
+                                        aPolicy("own")
+                                                .selecting("apps/v1", "Deployment", "web")
+                                                .withPriority(1))
+                                .edit(root -> root.withObject("/spec").put("evictUnmatched", true)))
+                .with(aCluster("ams"));
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys("fra", "lon");
+    }
+
+    @Test
+    void anIncompleteOrUnreadableMemberLosesNothing() {
+        for (Document member :
+                List.of(
+                        gold("ams")
+                                .withoutApi("apps/v1/Deployment")
+                                .withoutApi("v1/ConfigMap")
+                                .document(),
+                        gold("ams").withoutNodes().document(),
+                        gold("ams").document().edit(root -> root.remove("status")),
+                        gold("ams")
+                                .document()
+                                .edit(root ->
+                                        root.withObject("/status").put("nodeShapes", "many")))) {
+            harness.apply(member);
+            settle();
+            assertThat(harness.replicasByCluster(WEB)).containsEntry("ams", 2);
+            assertThat(harness.replicasByCluster("rules-configmap")).containsKey("ams");
+        }
+    }
+
+    @Test
+    void aWorkloadWithoutItsInterpreterKeepsItsDecision() {
+        Document interpreter =
+                Document.parse(
+                        """
+                        {"kind": "ResourceInterpreter", "metadata": {"name": "proxies.example.org"},
+                         "spec": {"replicasPath": ".spec.replicas", "podTemplate": "object.spec.template"}}
+                        """);
+        Document definition =
+                Document.parse(
+                        """
+                        {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "proxies.example.org"},
+                         "spec": {"group": "example.org", "names": {"kind": "Proxy", "plural": "proxies"}}}
+                        """);
+        harness.with(aPolicy("proxies").selecting("example.org/v1", "Proxy"))
+                .apply(
+                        interpreter,
+                        definition,
+                        deployment("edge", 2, "10m")
+                                .edit(root ->
+                                        root.put("apiVersion", "example.org/v1")
+                                                .put("kind", "Proxy")));
+        Placement.Spec before = harness.findPlacement("edge-proxy").orElseThrow().spec();
+        assertThat(before.dependencies()).isNotEmpty();
+
+        assertThat(harness.delete(interpreter).findPlacement("edge-proxy").orElseThrow().spec())
+                .isEqualTo(before);
+    }
+
+    private void holdElevenReplicas() {
+        harness.apply(deployment("web", 9, "10m")).with(aCluster("ams"));
+        settle();
+    }
+
+    private void approve() {
+        harness.apply(
+                harness.stored("PlacementPolicy", "all")
+                        .orElseThrow()
+                        .content()
+                        .edit(root ->
+                                root.withObject("/metadata/annotations")
+                                        .put(
+                                                PlacementHold.APPROVAL_ANNOTATION,
+                                                harness.state().revision().toString())));
+    }
+
+    private void electAnotherLeader() {
+        harness = new SchedulingLoopHarness(scheduler, harness.state());
+        settle();
+    }
+
+    private void settle() {
+        harness.advanceTime(Duration.ofMinutes(10));
+    }
+
+    private Placement web() {
+        return harness.findPlacement(WEB).orElseThrow();
+    }
+
+    private static MemberClusterFixture gold(String name) {
+        return aCluster(name).withLabel("tier", "gold");
+    }
+
+    private static PolicyFixture all() {
+        return aPolicy("all").selecting("apps/v1", "Deployment").selecting("v1", "ConfigMap");
+    }
+
+    private static Document onGold(PolicyFixture policy) {
+        return policy.document()
+                .edit(root ->
+                        root.withObject("/spec/clusterAffinity/labelSelector/matchLabels")
+                                .put("tier", "gold"));
+    }
+}
