@@ -76,6 +76,7 @@ function memberHealth({ spec, status }: MemberCluster): Health {
   if (spec.taints?.some((taint) => taint.key === "portolan.dev/drained")) return { tone: "warn", label: "Drained" };
   if (status?.alerts?.some((alert) => alert.state !== "Reported")) return { tone: "warn", label: "Alert" };
   if (condition(status, "AgentReady")?.status === "False") return { tone: "warn", label: "No agent" };
+  if (condition(status, "CopiesAccountedFor")?.status === "False") return { tone: "warn", label: "Stray copies" };
   return { tone: "good", label: "Ready" };
 }
 

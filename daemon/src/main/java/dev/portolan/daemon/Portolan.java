@@ -24,6 +24,7 @@ import dev.portolan.cli.command.ResumeCommand;
 import dev.portolan.cli.command.RevokeCommand;
 import dev.portolan.cli.command.RolloutCommand;
 import dev.portolan.cli.command.StatusCommand;
+import dev.portolan.cli.command.StraysCommand;
 import dev.portolan.cli.command.TakeOverCommand;
 import dev.portolan.cli.command.UnjoinCommand;
 import dev.portolan.cli.command.WhatIfCommand;
@@ -74,6 +75,7 @@ public final class Portolan {
                     JoinTokenCommand.class,
                     UnjoinCommand.class,
                     AdoptCommand.class,
+                    StraysCommand.class,
                     StatusCommand.class,
                     ConsoleCommand.class,
                     DoctorCommand.class,

@@ -37,6 +37,7 @@ final class RootHelp {
 
             Import existing workloads:
               adopt          Take over the objects that run in a member's namespace
+              strays         List, adopt or delete the copies that nothing places
               migrate        Translate the manifests of KubeFed or Karmada
 
             Operate the control cluster:

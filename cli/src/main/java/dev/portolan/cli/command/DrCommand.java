@@ -24,11 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -522,29 +518,5 @@ public final class DrCommand {
     /** Connects to the control cluster that the options of {@code portolan dr} select. */
     ControlClient connect() {
         return server.connect();
-    }
-
-    /** The {@code --yes} option of the commands that ask before they act. */
-    static final class Confirmation {
-        @Option(
-                names = {"-y", "--yes"},
-                description = "Proceeds without asking.")
-        private boolean yes;
-
-        void require(OutputOptions output) throws IOException {
-            if (yes) {
-                return;
-            }
-            PrintWriter prompt = output.progressWriter();
-            prompt.print("Proceed? [y/N] ");
-            prompt.flush();
-            String answer =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                            .readLine();
-            if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-                throw new ClientException(
-                        "not confirmed, so nothing was changed; in a script, pass --yes");
-            }
-        }
     }
 }

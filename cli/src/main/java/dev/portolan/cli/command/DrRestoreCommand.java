@@ -66,7 +66,7 @@ final class DrRestoreCommand implements Callable<Integer> {
     @Option(names = "--location", paramLabel = "NAME", description = DrCommand.LOCATION_HELP)
     private Optional<String> location = Optional.empty();
 
-    @Mixin private DrCommand.Confirmation confirmation;
+    @Mixin private Confirmation confirmation;
 
     @Option(
             names = "--timeout",

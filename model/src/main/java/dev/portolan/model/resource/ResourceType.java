@@ -153,6 +153,11 @@ public record ResourceType(String group, String plural) implements Comparable<Re
         return SECRET_TYPES.contains(this);
     }
 
+    /** Returns true for claims and volumes, whose deletion destroys data. */
+    public boolean holdsData() {
+        return equals(VOLUME_CLAIMS) || equals(VOLUMES);
+    }
+
     /** Parses the result of {@link #toString}. */
     public static ResourceType parse(String name) {
         int dot = name.indexOf('.');

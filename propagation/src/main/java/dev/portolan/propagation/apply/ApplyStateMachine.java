@@ -216,8 +216,7 @@ public final class ApplyStateMachine {
                         && desired.isNewerThan(copy)
                         && KeepMark.appliesTo(key)
                         && KeepMark.of(copy).isEmpty()
-                        && !Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES)
-                                .contains(key.type())
+                        && !key.type().holdsData()
                         && !ClaimRetention.forbidsDelete(key, copy, context)
                 ? RemovalRule.ofEarlierTemplate(key, copy, context)
                 : Optional.empty();

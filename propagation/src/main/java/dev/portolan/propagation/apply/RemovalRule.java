@@ -36,7 +36,8 @@ final class RemovalRule {
     static Optional<CopyPlan.Delete> ofUnplaced(
             ResourceKey key, Document copy, ApplyContext context) {
         return recordOf(key, copy, context)
-                .filter(removal -> !holdsData(key) || removal.givesUpDataIn(context.member()))
+                .filter(removal ->
+                        !key.type().holdsData() || removal.givesUpDataIn(context.member()))
                 .flatMap(removal -> removal.causeIn(context.member()))
                 .or(() -> ofDerived(key, copy, context))
                 .or(() -> ofEmptyCopy(key, copy, context))
@@ -79,15 +80,10 @@ final class RemovalRule {
                 ManagedMetadata.templateOf(key, copy), context.desiredState().templates());
     }
 
-    static boolean holdsData(ResourceKey key) {
-        return key.type().equals(ResourceType.VOLUME_CLAIMS)
-                || key.type().equals(ResourceType.VOLUMES);
-    }
-
     /** An import follows its export, and any other generated object its MemberCluster. */
     private static Optional<RemovalCause> ofDerived(
             ResourceKey key, Document copy, ApplyContext context) {
-        if (holdsData(key) || !copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
+        if (key.type().holdsData() || !copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
             return Optional.empty();
         }
         ServiceRef service = ImportNames.importedBy(copy).orElse(null);

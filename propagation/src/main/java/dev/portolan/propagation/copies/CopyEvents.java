@@ -3,7 +3,6 @@ package dev.portolan.propagation.copies;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.CopyKey;
@@ -28,7 +27,7 @@ record CopyEvents(LeaderContext leader) {
     void onWritten(CopyKey copy, ApplyStateMachine.Result result) {
         if (result instanceof ApplyStateMachine.Deleted(RemovalCause cause)
                 && (DesiredObject.isWorkload(copy.object().type())
-                        || copy.object().type().equals(ResourceType.VOLUME_CLAIMS))) {
+                        || copy.object().type().holdsData())) {
             leader.recordOnCopy(
                     copy,
                     EventSink.Severity.Normal,

@@ -284,9 +284,7 @@ public final class CopyComparison {
         if (controls.suspendedMembers().contains(member)) {
             notes.add("Changes in " + member + " would wait: the member is suspended.");
         }
-        if (pair.after().isEmpty()
-                && (key.type().equals(ResourceType.VOLUME_CLAIMS)
-                        || key.type().equals(ResourceType.VOLUMES))) {
+        if (pair.after().isEmpty() && key.type().holdsData()) {
             notes.add(object + " would keep its data in the members until you delete it.");
         }
     }

@@ -8,6 +8,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -25,6 +26,7 @@ final class AdoptableIndex {
     private final FederationUid federation;
     private final WorkloadRules rules;
     private final Map<String, Integer> workloads = new HashMap<>();
+    private final Map<ResourceKey, Document> strays = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
     private final Map<String, TreeMultiset<Integer>> ordinals = new HashMap<>();
     private PersistentMap<String, Integer> replicas = PersistentMap.empty();
@@ -44,12 +46,33 @@ final class AdoptableIndex {
 
     /** Follows a change of an object of any type. */
     void onChanged(ResourceType type, Optional<Document> before, Optional<Document> after) {
-        if (DesiredObject.isWorkload(type)
-                || type.equals(ResourceType.CRON_JOBS)
-                || rules.interpreter(type).isPresent()) {
+        if (runsPods(type)) {
             before.filter(this::isAdoptable).ifPresent(object -> count(type, object, -1));
             after.filter(this::isAdoptable).ifPresent(object -> count(type, object, 1));
         }
+    }
+
+    /**
+     * Follows a copy of this federation that a restored store does not place; empty once it is no
+     * such copy.
+     */
+    void onStrayChanged(ResourceKey key, Optional<Document> copy) {
+        Optional.ofNullable(strays.remove(key)).ifPresent(before -> count(key.type(), before, -1));
+        copy.filter(found -> runsPods(key.type()) && !isAdoptable(found))
+                .ifPresent(found -> {
+                    strays.put(key, found);
+                    count(key.type(), found, 1);
+                });
+    }
+
+    boolean isStray(ResourceKey key) {
+        return strays.containsKey(key);
+    }
+
+    private boolean runsPods(ResourceType type) {
+        return DesiredObject.isWorkload(type)
+                || type.equals(ResourceType.CRON_JOBS)
+                || rules.interpreter(type).isPresent();
     }
 
     boolean isAdoptable(Document object) {

@@ -9,6 +9,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.object.ObjectFields;
@@ -143,6 +144,9 @@ final class MemberViewUpdater {
                     PersistentMap.changedKeys(
                             before.desiredState().byKey(), next.desiredState().byKey()));
         }
+        if (next.desiredState().control().isStale() != before.desiredState().control().isStale()) {
+            outdated.addAll(managedObjects.keySet());
+        }
         outdated.forEach(this::updateWorkload);
 
         if (!before.gateway().equals(next.gateway())) {
@@ -192,6 +196,7 @@ final class MemberViewUpdater {
         Optional<Document> after = input.snapshot().find(key);
         inventory.onChanged(key, before, after);
         usedObjects.onChanged(key, after);
+        adoptable.onStrayChanged(key, Optional.empty());
         adoptable.onChanged(key.type(), before, after);
         orphans.onChanged(key, after).ifPresent(outdated::add);
         managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
@@ -238,6 +243,8 @@ final class MemberViewUpdater {
     }
 
     private void updateWorkload(ResourceKey key) {
+        adoptable.onStrayChanged(
+                key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
         orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
         List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
         boolean isPlaced = !owned.isEmpty() && isPlaced(key);
@@ -300,7 +307,18 @@ final class MemberViewUpdater {
      * foreign load, because the Placement that adopts them must be able to reserve their capacity.
      */
     private boolean isAdoptable(ResourceKey rootOwner) {
-        return input.snapshot().find(rootOwner).filter(adoptable::isAdoptable).isPresent();
+        return adoptable.isStray(rootOwner)
+                || input.snapshot().find(rootOwner).filter(adoptable::isAdoptable).isPresent();
+    }
+
+    /** If such a workload is applied again, it is placed where it runs. */
+    private boolean isUnknownToRestoredStore(ResourceKey key, Document copy) {
+        DesiredState desired = input.desiredState();
+        return !desired.byKey().containsKey(key)
+                && (desired.control().isStale()
+                        || ManagedMetadata.predatesResume(copy, desired.control()))
+                && Removal.find(ManagedMetadata.templateOf(key, copy), desired.templates())
+                        .isEmpty();
     }
 
     private static ResourceVector requestsOf(List<Document> pods) {

@@ -1,0 +1,171 @@
+package dev.portolan.cli.command;
+
+import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.join.MemberRegistry;
+import dev.portolan.cli.report.ExplainReport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** {@code portolan strays}: lists, adopts or deletes the copies that no recorded cause removes. */
+@Command(
+        name = "strays",
+        description =
+                "Lists, adopts or deletes the copies that nothing places in their member, and that"
+                    + " no recorded cause removes.")
+public final class StraysCommand implements Callable<Integer> {
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
+    @Mixin private ControlAccessOptions server;
+    @Mixin private Confirmation confirmation;
+
+    @Parameters(
+            paramLabel = "OBJECT",
+            description =
+                    "An object as the list shows it, such as 'deployments.apps shop/web' (default:"
+                        + " all).")
+    private List<String> objects = new ArrayList<>();
+
+    @Option(
+            names = "--member",
+            paramLabel = "MEMBER",
+            description = "Selects only the strays in this member.")
+    private Optional<ClusterName> member = Optional.empty();
+
+    @Option(names = "--adopt", description = "Makes templates of the strays.")
+    private boolean adopt;
+
+    @Option(
+            names = "--delete",
+            description = "Deletes the strays. A claim or a volume is deleted only if you name it.")
+    private boolean delete;
+
+    /** One copy. The component names are the fields of the JSON format. */
+    record Stray(ClusterName member, TemplateRef template) {
+        String object() {
+            return template.key().toString();
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (adopt && delete) {
+            throw new ClientException("give either --adopt or --delete");
+        }
+        try (ControlClient control = server.connect()) {
+            List<Stray> strays = select(new MemberRegistry(control));
+            if (strays.isEmpty() || !(adopt || delete)) {
+                output.print(
+                        Map.of("strays", strays),
+                        strays.isEmpty() ? "no stray copies" : table(strays));
+                return 0;
+            }
+            return adopt ? adopt(strays, control) : delete(strays, control);
+        }
+    }
+
+    private List<Stray> select(MemberRegistry registry) {
+        List<Stray> strays = new ArrayList<>();
+        for (MemberCluster cluster :
+                member.map(registry::require).map(List::of).orElseGet(registry::members)) {
+            cluster.status()
+                    .strays()
+                    .forEach(template -> strays.add(new Stray(cluster.name(), template)));
+            if (cluster.status().strays().size() == MemberCluster.Status.MAX_STRAYS) {
+                output.progress(
+                        cluster.name()
+                                + " may have more strays; it lists them as you adopt or delete"
+                                + " these");
+            }
+        }
+        for (String object : objects) {
+            if (strays.stream().noneMatch(stray -> stray.object().equals(object))) {
+                throw new ClientException(
+                        "'"
+                                + object
+                                + "' is no stray; quote a name from the column OBJECT of `portolan"
+                                + " strays`");
+            }
+        }
+        return strays.stream()
+                .filter(stray -> objects.isEmpty() || objects.contains(stray.object()))
+                .toList();
+    }
+
+    private int adopt(List<Stray> strays, ControlClient control) throws InterruptedException {
+        change.beginSteps("run the same command again");
+        Map<String, String> refusals =
+                new ControlStateClient(control)
+                        .takeOver(strays.stream().map(Stray::object).distinct().toList());
+        var text = new StringBuilder();
+        refusals.forEach(
+                (object, reason) -> text.append("not adopted: %s %s\n".formatted(object, reason)));
+        output.print(
+                Map.of("notAdopted", refusals),
+                text
+                        + "A copy with a template is managed again as soon as a policy places it in"
+                        + " its member.");
+        return refusals.isEmpty() ? 0 : 1;
+    }
+
+    private int delete(List<Stray> selected, ControlClient control) throws IOException {
+        List<Stray> strays =
+                selected.stream()
+                        .filter(stray ->
+                                !objects.isEmpty() || !stray.template().key().type().holdsData())
+                        .toList();
+        if (strays.size() < selected.size()) {
+            output.progress("Claims and volumes stay; to delete one with its data, name it.");
+        }
+        output.progress("To be deleted:\n" + table(strays));
+        confirmation.require(output);
+        change.beginSteps("run the same command again");
+        for (Stray stray : strays) {
+            Removal removal =
+                    Removal.of(stray.template())
+                            .with(
+                                    List.of(stray.member()),
+                                    RemovalCause.Reason.Requested.of(stray.object()));
+            ControlClient.require(
+                    control.upsert(
+                            "PATCH",
+                            ControlClient.path(ResourceType.REMOVALS, Namespace.NONE, ""),
+                            removal.toDocument(),
+                            ""),
+                    "the deletion of " + stray.object());
+        }
+        output.print(
+                Map.of("deleted", strays),
+                "recorded the deletion of " + MessageText.count(strays.size(), "copy", "copies"));
+        return 0;
+    }
+
+    private static String table(List<Stray> strays) {
+        return ExplainReport.table(
+                Stream.concat(
+                                Stream.of(List.of("MEMBER", "OBJECT")),
+                                strays.stream()
+                                        .map(stray ->
+                                                List.of(stray.member().value(), stray.object())))
+                        .toList());
+    }
+}
