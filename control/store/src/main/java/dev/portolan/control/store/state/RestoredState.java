@@ -139,11 +139,14 @@ public final class RestoredState {
                         .asStale(ControlState.Cause.Restored, backup.revision().value())
                         .toDocument(
                                 stored, system.get().content().createdAt().orElse(Instant.EPOCH));
+        // A snapshot identifies each version by its revision, so the object keeps its own or takes
+        // one that none has.
+        Revision revision = stored.map(StoredObject::revision).orElse(Revision.ZERO);
         Revision created = stored.map(StoredObject::created).orElse(backup.revision());
         return backup.objects()
                 .put(
                         ControlState.KEY,
-                        new StoredObject(ControlState.KEY, created, backup.revision(), paused));
+                        new StoredObject(ControlState.KEY, created, revision, paused));
     }
 
     /**

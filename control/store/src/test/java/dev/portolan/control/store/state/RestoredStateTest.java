@@ -2,6 +2,7 @@ package dev.portolan.control.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
@@ -82,6 +83,19 @@ class RestoredStateTest {
         assertThat(nextSessionName(restored))
                 .isNotEqualTo(nextSessionName(lostState))
                 .isNotEqualTo(nextSessionName(backup));
+    }
+
+    @Test
+    void aPausedStateKeepsItsNewestObjectInASnapshot() {
+        var system = ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
+        FederationState backup =
+                FederationState.empty().put(system, Optional.empty(), Document.empty()).next();
+
+        FederationState restored = RestoredState.from(backup, Duration.ZERO);
+
+        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(restored)).objects().values())
+                .extracting(StoredObject::key)
+                .containsExactly(system, ControlState.KEY);
     }
 
     @Test
