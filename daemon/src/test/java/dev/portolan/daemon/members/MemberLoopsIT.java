@@ -283,7 +283,16 @@ class MemberLoopsIT {
 
         StoredObject placement =
                 federation.get(placementKey(), ReadConsistency.LOCAL).orElseThrow();
-        federation.write(new Write.Delete(placement.key(), Optional.empty()));
+        federation.write(
+                new Write.Update(
+                        placement.key(),
+                        placement
+                                .content()
+                                .edit(root ->
+                                        root.withObject("/spec")
+                                                .put("replicas", 0)
+                                                .putArray("clusters")),
+                        Optional.empty()));
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> fra.find(ResourceType.DEPLOYMENTS, "shop", "web").isEmpty());
         assertThat(fra.find(ResourceType.CONFIG_MAPS, "shop", "settings")).isPresent();

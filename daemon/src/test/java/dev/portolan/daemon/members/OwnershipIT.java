@@ -107,7 +107,7 @@ class OwnershipIT {
                   'template': {'metadata': {'labels': {'app': 'web'}},
                     'spec': {'containers': [{'name': 'main', 'image': 'db'}]}}}
                 """);
-        delete(ResourceType.PLACEMENTS);
+        moveAway();
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         fra.find(type, "shop", "web").orElseThrow().at("spec", "replicas").asInt(1)
@@ -142,7 +142,7 @@ class OwnershipIT {
                                 .formatted(
                                         CLAIM_SPEC,
                                         fra.find(type, "shop", "web").orElseThrow().uid())));
-        delete(ResourceType.PLACEMENTS);
+        moveAway();
 
         edit(
                 type,
@@ -200,7 +200,7 @@ class OwnershipIT {
                                     .withObject("/fieldsV1/f:data/f:generated");
                         }));
 
-        delete(ResourceType.PLACEMENTS);
+        moveAway();
 
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
@@ -392,6 +392,12 @@ class OwnershipIT {
                 stored ->
                         Write.update(
                                 stored.key(), stored.content().edit(change), stored.revision()));
+    }
+
+    private void moveAway() {
+        edit(
+                ResourceType.PLACEMENTS,
+                root -> root.withObject("/spec").put("replicas", 0).putArray("clusters"));
     }
 
     private void delete(ResourceType type) {

@@ -120,7 +120,9 @@ final class ApplyPlanner {
             return controls.plan(release.get());
         }
         return removal.isEmpty()
-                ? reasonToKeep(copy).map(CopyPlan::of).orElse(RemovalRule.STRAY)
+                ? reasonToKeep(copy)
+                        .map(CopyPlan::of)
+                        .orElseGet(() -> RemovalRule.withoutCause(copy))
                 : withDesired(this::planDeparture)
                         .orElseGet(() -> planRemoval(copy, removal.get()));
     }

@@ -12,6 +12,8 @@ public record ControlFinding(Kind kind, String message) {
         WaitingToStart,
         /** Nothing places the copy in its member, and no recorded cause removes it. */
         StrayCopy,
+        /** Another client has written the object, with Portolan's labels. */
+        NotACopy,
         Drifted,
         /** The member has filled a value that the manifest leaves empty. */
         FilledByMember,

@@ -151,8 +151,7 @@ public record ManifestApplier(
             return Optional.of(NOT_MANAGED);
         }
         if (ManagedMetadata.isWrittenOnlyByOthers(existing)) {
-            return Optional.of(
-                    "has Portolan's labels, but another client wrote it, so it is not deleted");
+            return Optional.of(RemovalRule.WRITTEN_BY_OTHERS);
         }
         if (!ManagedMetadata.templateOf(key, existing).equals(template)) {
             return Optional.of("now belongs to another template of the same name");

@@ -30,7 +30,20 @@ final class RemovalRule {
                     "stays, because nothing places it there and no recorded cause removes it; see"
                             + " `portolan strays`");
 
+    static final String WRITTEN_BY_OTHERS =
+            "has Portolan's labels, but another client wrote it, so it is not deleted";
+
     private RemovalRule() {}
+
+    /**
+     * Returns the plan for an unplaced object without a cause. An operator may have copied
+     * Portolan's metadata to its own.
+     */
+    static CopyPlan withoutCause(Document copy) {
+        return ManagedMetadata.isWrittenOnlyByOthers(copy)
+                ? CopyPlan.waitFor(ControlFinding.Kind.NotACopy, WRITTEN_BY_OTHERS)
+                : STRAY;
+    }
 
     /** Returns the deletion of a copy that is not placed in its member; empty without a cause. */
     static Optional<CopyPlan.Delete> ofUnplaced(
