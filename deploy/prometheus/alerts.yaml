@@ -42,6 +42,13 @@ groups:
         annotations:
           summary: "Control node {{ $labels.instance }} is cut off from the quorum."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanNodeWithoutQuorum.md'
+      - alert: PortolanPaused
+        expr: max by (job, cause) (portolan_paused) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The control cluster is paused ({{ $labels.cause }}), so nothing fails over by itself."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanPaused.md'
       - alert: PortolanNoLeader
         expr: max by (job) (portolan_leading) == 0 and max by (job) (portolan_quorum) == 1
         for: 2m

@@ -38,7 +38,7 @@ class VolumeMistakesIT {
             spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
             """;
 
-    private static final String APPLICATION =
+    static final String APPLICATION =
             CLAIM
                     + """
                     ---

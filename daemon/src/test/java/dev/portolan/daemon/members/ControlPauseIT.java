@@ -32,6 +32,7 @@ import dev.portolan.propagation.runtime.MembersRuntime;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** Runs several control clusters of one federation against one member. */
+@Tag("slow")
 class ControlPauseIT {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final FederationUid FEDERATION = new FederationUid("f");
@@ -60,7 +62,7 @@ class ControlPauseIT {
                 ResourceType.NAMESPACES,
                 json(
                         "{'apiVersion': 'v1', 'kind': 'Namespace', 'metadata': {'name':"
-                            + " 'kube-system', 'uid': 'k'}}"));
+                                + " 'kube-system', 'uid': 'k'}}"));
         fra.join(production);
         edit(production, "old");
         ApiOnlyMember.put(
@@ -169,7 +171,7 @@ class ControlPauseIT {
         Document object =
                 json(
                         "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'namespace':"
-                            + " 'other', 'name': 'any'}}");
+                                + " 'other', 'name': 'any'}}");
         assertThatThrownBy(() -> runtime.port().apply(FRA, object, new Term(9_000_000)))
                 .hasMessageContaining("the control cluster is paused");
         assertThat(fra.find(ResourceType.NAMESPACES, "", "other")).isEmpty();

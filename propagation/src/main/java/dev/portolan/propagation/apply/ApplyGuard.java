@@ -23,13 +23,17 @@ import java.util.Set;
  *
  * @param adoption the objects that the MemberCluster allows adopting
  */
-record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule whenScaled)
+record ApplyGuard(
+        CopyPlan.Apply apply,
+        AdoptionScope adoption,
+        WhenScaledRule whenScaled,
+        ControlState control)
         implements MemberConnection.WriteGuard {
     private static final String ADOPTION_HINT =
             WorkloadAdoption.ANNOTATION + "=true to take it over";
 
     ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption) {
-        this(apply, adoption, WhenScaledRule.RETAIN_ALL);
+        this(apply, adoption, WhenScaledRule.RETAIN_ALL, ControlState.INITIAL);
     }
 
     @Override
@@ -46,7 +50,7 @@ record ApplyGuard(CopyPlan.Apply apply, AdoptionScope adoption, WhenScaledRule w
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {
             return ManagedMetadata.revision(apply.body())
-                    .flatMap(own -> checkRevision(existing, own, whenScaled.control()));
+                    .flatMap(own -> checkRevision(existing, own, control));
         }
         String owner = hasOurLabel ? null : existing.labels().get(ManagedMetadata.FEDERATION);
         if (WorkloadAdoption.isAllowedBy(existing)

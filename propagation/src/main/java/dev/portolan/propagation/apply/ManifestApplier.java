@@ -72,7 +72,9 @@ public record ManifestApplier(
         WhenScaledRule whenScaled = WhenScaledRule.of(apply.key(), context);
         Document body =
                 apply.cached().isEmpty() ? whenScaled.atCreation(apply.body()) : apply.body();
-        var guard = new ApplyGuard(apply, context.adoption(), whenScaled);
+        var guard =
+                new ApplyGuard(
+                        apply, context.adoption(), whenScaled, context.desiredState().control());
         Document live =
                 new RemovalGate(connection, requireTerm(), observer)
                         .apply(apply, body, context, guard);

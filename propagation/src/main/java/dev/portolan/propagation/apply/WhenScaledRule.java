@@ -35,7 +35,7 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects, ControlSt
     static WhenScaledRule of(ResourceKey key, ApplyContext context) {
         DesiredObject newest = context.desiredState().byKey().get(key);
         if (newest == null || !key.type().equals(ResourceType.STATEFUL_SETS)) {
-            return new WhenScaledRule(Long.MAX_VALUE, Set.of(), context.desiredState().control());
+            return RETAIN_ALL;
         }
         DesiredObject desired = newest.in(context.member());
         Document template = desired.template().content();

@@ -143,7 +143,11 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
         Instant now = leader.clock().instant();
         Duration waited = Duration.between(deletedSince.computeIfAbsent(key, _ -> now), now);
         if (snapshot.controls().suspendedMembers().contains(key.member())) {
-            retain(key, "the member is suspended");
+            retain(
+                    key,
+                    snapshot.intents().control().isPaused()
+                            ? "the control cluster is paused"
+                            : "the member is suspended");
         } else if (!snapshot.intents().isPrerequisite(key.object(), key.member())) {
             deleteIfEmpty(key, view, waited);
         }

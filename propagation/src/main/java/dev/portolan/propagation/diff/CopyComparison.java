@@ -281,7 +281,9 @@ public final class CopyComparison {
                                         + " would wait: its propagation is suspended by "
                                         + source
                                         + "."));
-        if (controls.suspendedMembers().contains(member)) {
+        if (after.snapshot().intents().control().isPaused()) {
+            notes.add("Changes in " + member + " would wait: the control cluster is paused.");
+        } else if (controls.suspendedMembers().contains(member)) {
             notes.add("Changes in " + member + " would wait: the member is suspended.");
         }
         if (pair.after().isEmpty() && key.type().holdsData()) {

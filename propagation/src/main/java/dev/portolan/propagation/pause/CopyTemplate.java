@@ -14,9 +14,9 @@ import dev.portolan.model.patch.PatchResult;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.propagation.apply.StorageClassMap;
@@ -51,14 +51,11 @@ public final class CopyTemplate {
         if (JobOutcome.appliesTo(key.type())) {
             return Optional.of("would run again");
         }
-        String group = key.type().group();
+
         boolean actsHere =
                 key.namespace().isNone()
-                        || key.namespace().equals(Namespace.SYSTEM)
-                        || key.namespace().name().equals("kube-federation-system")
-                        || group.equals(ResourceType.ROLES.group())
-                        || group.equals(ResourceType.PORTOLAN_GROUP)
-                        || group.endsWith(".kubefed.io");
+                        || !PlaceableObjects.canBePlaced(key)
+                        || key.type().group().equals(ResourceType.ROLES.group());
         return Optional.of(
                         "could grant rights or act beyond its namespace; apply its manifest again")
                 .filter(_ -> actsHere);

@@ -10,6 +10,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.object.ObjectFields;
@@ -116,9 +117,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         Map<ClusterName, Document> copies = new TreeMap<>();
         views.forEach(view ->
                 Optional.ofNullable(view.managedObjects().get(key))
-                        .filter(copy ->
-                                !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
-                                        && !ObjectFields.isTerminating(copy))
+                        .filter(copy -> isCandidate(key, copy))
                         .ifPresent(copy -> copies.put(view.member(), copy)));
         boolean isNew = find(key).isEmpty();
         Map<ClusterName, Document> newer =
@@ -153,6 +152,18 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         }
     }
 
+    /**
+     * Returns false for a derived object, and for a copy that is being deleted or whose template
+     * was.
+     */
+    private boolean isCandidate(ResourceKey key, Document copy) {
+        return !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
+                && !ObjectFields.isTerminating(copy)
+                && Removal.find(ManagedMetadata.templateOf(key, copy), this::find)
+                        .flatMap(Removal::deletion)
+                        .isEmpty();
+    }
+
     private Optional<String> write(
             ResourceKey key,
             ClusterName source,
@@ -182,7 +193,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         if (isDivided.isEmpty()) {
             return Optional.of(
                     "runs in several members, so its replica count depends on its policy; apply"
-                        + " that first");
+                            + " that first");
         }
         Document template =
                 content.edit(root -> {

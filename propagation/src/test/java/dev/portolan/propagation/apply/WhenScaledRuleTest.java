@@ -91,6 +91,29 @@ class WhenScaledRuleTest extends ApplyPlannerFixture {
         assertThat(whileUsing("data-db-0").atCreation(manifest)).isEqualTo(manifest);
     }
 
+    @Test
+    void aRollbackAfterARestoreIsNoScaleDownEvenInSeveralSteps() {
+        var rule =
+                new WhenScaledRule(
+                        2,
+                        Set.of(),
+                        ControlState.INITIAL.withStatus(
+                                ControlState.INITIAL.status().withResumeTerm(9)));
+        Document grown = inTerm(8, copy(0, 4, "Delete"));
+        Document restored = copy(0, 2, "Delete");
+        Document rewritten = inTerm(9, rule.applyTo(copy(0, 4, "Delete"), grown));
+
+        assertThat(rule.applyTo(restored, grown)).isEqualTo(copy(0, 2, "Retain"));
+        assertThat(rule.applyTo(restored, rewritten)).isEqualTo(copy(0, 2, "Retain"));
+        assertThat(rule.applyTo(restored, inTerm(9, grown))).isEqualTo(restored);
+    }
+
+    private static Document inTerm(int term, Document copy) {
+        return copy.edit(root ->
+                root.withObject("/metadata/annotations")
+                        .put(ManagedMetadata.TERM, Integer.toString(term)));
+    }
+
     private static WhenScaledRule whileUsing(String claim) {
         return new WhenScaledRule(
                 4, Set.of(key(ResourceType.VOLUME_CLAIMS, claim)), ControlState.INITIAL);
@@ -107,7 +130,8 @@ class WhenScaledRuleTest extends ApplyPlannerFixture {
         return new ApplyGuard(
                         apply.with(manifest, "new", ignored),
                         AdoptionScope.NONE,
-                        WhenScaledRule.of(DB, context()))
+                        WhenScaledRule.of(DB, context()),
+                        ControlState.INITIAL)
                 .retainMemberFields(manifest, live)
                 .text("spec", POLICY, "whenScaled");
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -262,5 +263,33 @@ class RestoredStateTest {
             state = state.apply(new CommandRequest(id, command)).next();
         }
         return state;
+    }
+
+    @Test
+    void aRestoredFederationIsPaused() {
+        Write system =
+                Write.create(
+                        ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()),
+                        Document.empty());
+        FederationState backup =
+                FederationState.empty().apply(new StoreCommand.Transact(List.of(system))).next();
+
+        assertThat(ControlState.of(RestoredState.from(backup, Duration.ZERO).get(ControlState.KEY)))
+                .isEqualTo(ControlState.INITIAL.asStale(ControlState.Cause.Restored, 1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.portolan.model.simulation.Seeds#all")
+    void aStateThatIsFoundStaleDistrustsItsGrants(long seed) {
+        Write mark =
+                ControlState.INITIAL
+                        .asStale(ControlState.Cause.Overtaken, 1)
+                        .replacing(Optional.empty(), Instant.EPOCH);
+        FederationState stale =
+                randomState(STEPS, new Random(seed))
+                        .apply(new StoreCommand.Transact(List.of(mark)))
+                        .next();
+
+        assertThat(stale.grants().values()).allMatch(Grant::isRestored);
     }
 }
