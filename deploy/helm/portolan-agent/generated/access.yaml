@@ -88,7 +88,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: portolan, namespace: portolan-system}
 rules:
-  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, patch]}
   - {apiGroups: [""], resources: [serviceaccounts/token], resourceNames: [portolan], verbs: [create]}
   - {apiGroups: [""], resources: [serviceaccounts], resourceNames: [namespace-inspector], verbs: [impersonate]}
 ---
