@@ -164,6 +164,11 @@ public final class MemberConnection implements AutoCloseable {
         /** Returns the reason to leave the object alone, or empty if it may be written. */
         Optional<String> reasonToRefuse(Document existing);
 
+        /** Returns true if an object that this guard refuses belongs to someone else. */
+        default boolean isForeign(Document existing) {
+            return false;
+        }
+
         /** Returns true if an apply may replace values that other field managers have set. */
         default boolean mayForce(Document existing) {
             return true;
@@ -470,7 +475,12 @@ public final class MemberConnection implements AutoCloseable {
     private void requireAllowed(Document existing, WriteGuard guard) {
         Optional<String> refusal = guard.reasonToRefuse(existing);
         if (refusal.isPresent()) {
-            throw MemberException.refused(member, refusal.get());
+            throw new MemberException(
+                    member,
+                    guard.isForeign(existing)
+                            ? MemberException.Reason.NOT_OWNED
+                            : MemberException.Reason.REFUSED,
+                    refusal.get());
         }
     }
 

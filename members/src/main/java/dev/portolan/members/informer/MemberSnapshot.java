@@ -26,7 +26,7 @@ import java.util.Set;
 public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
         boolean synced,
-        Map<ResourceType, String> unwatchableTypes) {
+        Map<ResourceType, WatchFailure> unwatchableTypes) {
 
     public static final MemberSnapshot EMPTY = new MemberSnapshot(Map.of(), false);
 

@@ -122,14 +122,14 @@ public final class MemberWatches implements AutoCloseable {
     /** Returns the synced caches, and records the reason for each type that cannot be listed. */
     public MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
-        Map<ResourceType, String> unwatchable = new HashMap<>();
+        Map<ResourceType, WatchFailure> unwatchable = new HashMap<>();
         boolean synced =
                 !watches.isEmpty()
                         && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
         for (ResourceType type : requestedTypes) {
             Entry entry = watches.get(type);
             if (entry == null) {
-                unwatchable.put(type, RemediationHints.notServed(type.toString()));
+                unwatchable.put(type, WatchFailure.unserved(type));
             } else if (entry.watch().isSynced()) {
                 objects.put(type, entry.watch().objects());
             } else {
@@ -138,9 +138,11 @@ public final class MemberWatches implements AutoCloseable {
                         .ifPresent(failure ->
                                 unwatchable.put(
                                         type,
-                                        failure.reason() == ProbeFailure.Reason.Forbidden
-                                                ? RemediationHints.withHint(403, failure.detail())
-                                                : failure.message()));
+                                        WatchFailure.refused(
+                                                failure.reason() == ProbeFailure.Reason.Forbidden
+                                                        ? RemediationHints.withHint(
+                                                                403, failure.detail())
+                                                        : failure.message())));
             }
         }
         return new MemberSnapshot(objects, synced, unwatchable);

@@ -9,6 +9,8 @@ public final class MemberException extends RuntimeException {
         REFUSED,
         /** The member's API server found the object or its change invalid (HTTP 422). */
         INVALID,
+        /** The member has an object of that name which this federation does not manage. */
+        NOT_OWNED,
         /** The request was not sent, because the control cluster is paused. */
         PAUSED,
         /** A leader with a higher Raft term has already written the object. */

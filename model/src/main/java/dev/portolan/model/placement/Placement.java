@@ -273,6 +273,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param pending the number of unschedulable pods
      * @param pendingSince the time at which the first of them became unschedulable
      * @param refusal present if the cluster refuses to create pods, or did so recently
+     * @param notApplied the reason why the object or a dependency is not applied; empty if there is
+     *     no obstacle
      */
     public record ClusterStatus(
             ClusterName cluster,
@@ -282,7 +284,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             String message,
             int pending,
             Optional<Instant> pendingSince,
-            Optional<PodRefusal> refusal) {
+            Optional<PodRefusal> refusal,
+            Optional<CopyProblem.Reason> notApplied) {
         /** The time after which the replicas of unschedulable pods are rescheduled. */
         public static final Duration PENDING_TIMEOUT = Duration.ofMinutes(5);
 
@@ -297,7 +300,16 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 int ready,
                 ResourceVector observed,
                 String message) {
-            this(cluster, applied, ready, observed, message, 0, Optional.empty(), Optional.empty());
+            this(
+                    cluster,
+                    applied,
+                    ready,
+                    observed,
+                    message,
+                    0,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /** Returns the time at which the pending pods are rescheduled; empty if there are none. */

@@ -13,11 +13,10 @@ public sealed interface OverrideResult {
 
     /** A rule could not be applied. The member must keep the copy that it has. */
     record Failed(String rule, ClusterName member, String problem) implements OverrideResult {
-        public static final String MESSAGE_PREFIX = "override \"";
 
         /** Returns a sentence for conditions, events and errors. */
         public String message() {
-            return MESSAGE_PREFIX + rule + "\" fails for member " + member + ": " + problem;
+            return "override \"" + rule + "\" fails for member " + member + ": " + problem;
         }
     }
 }

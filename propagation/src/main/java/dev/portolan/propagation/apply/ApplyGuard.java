@@ -48,7 +48,7 @@ record ApplyGuard(
                             + " them first");
         }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
-        if (hasOurLabel && !ManagedMetadata.isWrittenOnlyByOthers(existing)) {
+        if (!isForeign(existing)) {
             return ManagedMetadata.revision(apply.body())
                     .flatMap(own -> checkRevision(existing, own, control));
         }
@@ -76,6 +76,12 @@ record ApplyGuard(
                                 + MessageText.list(conflicts)
                                 + "; annotate it in the member with "
                                 + ADOPTION_HINT);
+    }
+
+    @Override
+    public boolean isForeign(Document existing) {
+        return !ManagedMetadata.haveSameFederation(existing, apply.body())
+                || ManagedMetadata.isWrittenOnlyByOthers(existing);
     }
 
     /**

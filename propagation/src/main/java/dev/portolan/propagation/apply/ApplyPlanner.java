@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverrideResult;
@@ -271,7 +272,7 @@ final class ApplyPlanner {
         }
         return key.type().equals(ResourceType.NAMESPACES)
                 ? !TemplateSanitizer.isBareNamespace(template.content())
-                : CustomKindRule.isUnserved(ResourceType.parse(key.name()), context);
+                : context.facts().isUnserved(ResourceType.parse(key.name()));
     }
 
     private CopyPlan planManifest(DesiredObject desired, int replicas) {
@@ -310,8 +311,12 @@ final class ApplyPlanner {
                     .flatMap(_ -> planRefusal(numbered, replicas, manifest))
                     .orElseGet(() -> controls.plan(difference));
         } catch (OverrideFailure e) {
-            return keepLastCopy(desired, replicas, String.valueOf(e.getMessage()))
-                    .holding(DependencyHold.OVERRIDE_FAILS);
+            var wait =
+                    new CopyPlan.Wait(
+                            String.valueOf(e.getMessage()),
+                            true,
+                            CopyProblem.Reason.OverrideFailed);
+            return keepLastCopy(desired, replicas, wait).holding(DependencyHold.OVERRIDE_FAILS);
         }
     }
 
@@ -360,10 +365,14 @@ final class ApplyPlanner {
     }
 
     private CopyPlan keepLastCopy(DesiredObject desired, int replicas, String reason) {
+        return keepLastCopy(desired, replicas, new CopyPlan.Wait(reason));
+    }
+
+    private CopyPlan keepLastCopy(DesiredObject desired, int replicas, CopyPlan.Wait wait) {
         return live.flatMap(copy -> LastCopyRule.plan(desired, replicas, copy, context, federation))
                 .map(apply -> controls.plan(CopyDifference.keepingIgnoredFields(apply, context)))
                 .orElse(CopyPlan.NOTHING)
-                .thenWaiting(new CopyPlan.Wait(reason));
+                .thenWaiting(wait);
     }
 
     /** Repeats the checks of a write, which knew only the members and policies of its time. */

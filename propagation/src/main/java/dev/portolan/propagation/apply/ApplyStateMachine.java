@@ -4,6 +4,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
@@ -67,13 +68,10 @@ public final class ApplyStateMachine {
 
     public record Deleted(RemovalCause cause) implements Result {}
 
-    /**
-     * @param isInvalid whether the member's validation has refused the manifest
-     */
-    public record Failed(String contentDigest, String message, boolean isInvalid)
+    public record Failed(String contentDigest, String message, CopyProblem.Reason reason)
             implements Result {
         public Failed(String contentDigest, String message) {
-            this(contentDigest, message, false);
+            this(contentDigest, message, CopyProblem.Reason.WriteFailed);
         }
     }
 
@@ -123,7 +121,13 @@ public final class ApplyStateMachine {
             Instant due = excess > 0 ? now.plus(backoff(excess)) : now;
             repairs = Optional.of(new Repairs(count, due.plus(REPAIR_GAP)));
             failure =
-                    Optional.of(new Failure(excess, due, digest, CONTESTED))
+                    Optional.of(
+                                    new Failure(
+                                            excess,
+                                            due,
+                                            digest,
+                                            CONTESTED,
+                                            CopyProblem.Reason.WriteFailed))
                             .filter(_ -> excess > 0);
         }
         boolean backsOff =
@@ -210,7 +214,7 @@ public final class ApplyStateMachine {
         DesiredObject desired = context.desiredState().byKey().get(key);
         Document copy = apply.cached().orElse(null);
         return result instanceof Failed failed
-                        && failed.isInvalid()
+                        && failed.reason() == CopyProblem.Reason.Invalid
                         && desired != null
                         && copy != null
                         && desired.isNewerThan(copy)
@@ -244,7 +248,7 @@ public final class ApplyStateMachine {
             }
             case Deleted _ ->
                     written(state, Optional.empty(), Optional.empty(), Optional.empty(), now);
-            case Failed(String contentDigest, String message, _) -> {
+            case Failed(String contentDigest, String message, CopyProblem.Reason reason) -> {
                 int attempts =
                         state.failure()
                                         .filter(last -> last.contentDigest().equals(contentDigest))
@@ -252,7 +256,12 @@ public final class ApplyStateMachine {
                                         .orElse(0)
                                 + 1;
                 var failure =
-                        new Failure(attempts, now.plus(backoff(attempts)), contentDigest, message);
+                        new Failure(
+                                attempts,
+                                now.plus(backoff(attempts)),
+                                contentDigest,
+                                message,
+                                reason);
                 yield state.withFailure(Optional.of(failure));
             }
         };

@@ -7,6 +7,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -43,7 +44,12 @@ public record CopyPlan(
      *
      * @param needsTimer false if the change that ends the wait also wakes the object
      */
-    public record Wait(String reason, boolean needsTimer) implements Action {
+    public record Wait(String reason, boolean needsTimer, CopyProblem.Reason kind)
+            implements Action {
+        Wait(String reason, boolean needsTimer) {
+            this(reason, needsTimer, CopyProblem.Reason.Waiting);
+        }
+
         Wait(String reason) {
             this(reason, true);
         }

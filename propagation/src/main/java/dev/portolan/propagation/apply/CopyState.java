@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -47,7 +48,12 @@ public record CopyState(
      * @param retryAt the earliest retry, unless the manifest changes
      * @param contentDigest the digest of the manifest; empty for a delete
      */
-    public record Failure(int attempts, Instant retryAt, String contentDigest, String message) {}
+    public record Failure(
+            int attempts,
+            Instant retryAt,
+            String contentDigest,
+            String message,
+            CopyProblem.Reason reason) {}
 
     /**
      * A successful write that overrides the informer cache until the watch delivers it.
@@ -68,14 +74,20 @@ public record CopyState(
     public record Repairs(int count, Instant endsAt) {}
 
     /** Returns the reason why a write has failed or is deferred. */
-    public Optional<String> problem() {
-        return failure.map(Failure::message).or(() -> waiting.map(CopyPlan.Wait::reason));
+    public Optional<CopyProblem> problem() {
+        return failure.map(last -> new CopyProblem(last.reason(), last.message()))
+                .or(() -> waiting.map(wait -> new CopyProblem(wait.kind(), wait.reason())));
     }
 
     /** Ends the backoff, because a cause of the failure may be gone. */
     public CopyState withoutBackoff() {
         return withFailure(
                 failure.map(last ->
-                        new Failure(0, Instant.EPOCH, last.contentDigest(), last.message())));
+                        new Failure(
+                                0,
+                                Instant.EPOCH,
+                                last.contentDigest(),
+                                last.message(),
+                                last.reason())));
     }
 }

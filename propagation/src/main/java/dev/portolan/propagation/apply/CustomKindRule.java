@@ -27,12 +27,12 @@ final class CustomKindRule {
             Function<ResourceKey, Optional<String>> failures) {
         Optional<String> unwatchable =
                 Optional.ofNullable(context.facts().unwatchableTypes().get(type))
-                        .map(message -> context.member() + ": " + message);
+                        .map(failure -> context.member() + ": " + failure.message());
         ResourceKey definition = CustomKind.definitionKey(type);
         if (unwatchable.isEmpty() || !context.desiredState().templateExists(definition)) {
             return unwatchable;
         }
-        if (!isUnserved(type, context)) {
+        if (!context.facts().isUnserved(type)) {
             return unwatchable.map(message -> RemediationHints.forCustomKind(message, type));
         }
         return failures.apply(definition)
@@ -43,10 +43,5 @@ final class CustomKindRule {
                         Optional.of(
                                 "%s: waits until the CustomResourceDefinition %s is established"
                                         .formatted(context.member(), type)));
-    }
-
-    static boolean isUnserved(ResourceType type, ApplyContext context) {
-        return RemediationHints.notServed(type.toString())
-                .equals(context.facts().unwatchableTypes().get(type));
     }
 }

@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -60,8 +61,18 @@ public record ManifestApplier(
                     ManagedMetadata.contentDigest(apply.body()),
                     e.getMessage() + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"),
                     e instanceof MemberException refusal
-                            && refusal.reason() == MemberException.Reason.INVALID);
+                            ? reasonOf(refusal)
+                            : CopyProblem.Reason.WriteFailed);
         }
+    }
+
+    private static CopyProblem.Reason reasonOf(MemberException refusal) {
+        return switch (refusal.reason()) {
+            case INVALID -> CopyProblem.Reason.Invalid;
+            case NOT_OWNED -> CopyProblem.Reason.AlreadyExists;
+            case PAUSED -> CopyProblem.Reason.Waiting;
+            case UNREACHABLE, REFUSED, FENCED -> CopyProblem.Reason.WriteFailed;
+        };
     }
 
     private ApplyStateMachine.Result send(CopyPlan.Apply apply, ApplyContext context) {

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.ResourceKey;
@@ -24,7 +25,7 @@ import java.util.Set;
  */
 public record MemberFacts(
         Set<ResourceType> syncedTypes,
-        Map<ResourceType, String> unwatchableTypes,
+        Map<ResourceType, WatchFailure> unwatchableTypes,
         Map<ResourceKey, String> autoscalers,
         Map<String, Integer> adoptable,
         Map<String, List<String>> volumeClaims,
@@ -41,5 +42,11 @@ public record MemberFacts(
         volumeClaims = Map.copyOf(volumeClaims);
         usedObjects = PersistentSet.copyOf(usedObjects);
         orphanedWorkloads = PersistentSet.copyOf(orphanedWorkloads);
+    }
+
+    /** Returns true if the member is known not to serve a type. */
+    public boolean isUnserved(ResourceType type) {
+        WatchFailure failure = unwatchableTypes.get(type);
+        return failure != null && failure.isUnserved();
     }
 }

@@ -10,9 +10,4 @@ public final class OverrideFailure extends RuntimeException {
     OverrideFailure(OverrideResult.Failed failed) {
         super(failed.message(), null, false, false);
     }
-
-    /** Returns true if the reason why an object was not applied is the message of this failure. */
-    public static boolean isCauseOf(String problem) {
-        return problem.startsWith(OverrideResult.Failed.MESSAGE_PREFIX);
-    }
 }

@@ -2,6 +2,7 @@ package dev.portolan.propagation.copies;
 
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.ControlFinding;
@@ -77,8 +78,8 @@ record CopyEvents(LeaderContext leader) {
                 after,
                 state ->
                         state.waiting()
-                                .map(CopyPlan.Wait::reason)
-                                .filter(OverrideFailure::isCauseOf),
+                                .filter(wait -> wait.kind() == CopyProblem.Reason.OverrideFailed)
+                                .map(CopyPlan.Wait::reason),
                 reason -> leader.warn(copy, OverrideFailure.REASON, reason));
         ifNew(before, after, CopyState::finding, finding -> recordFinding(copy, finding));
         ifNew(

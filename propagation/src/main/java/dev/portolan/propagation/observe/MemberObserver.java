@@ -15,6 +15,7 @@ import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.informer.MemberWatches;
 import dev.portolan.members.informer.MemberWatches.SyncRequirement;
 import dev.portolan.members.informer.ResourceWatch;
+import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.Gateway;
@@ -395,14 +396,15 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     }
 
     private void warnOfUnreadableRoutes(Context context, MemberSnapshot snapshot) {
-        Map<ResourceType, String> known =
+        Map<ResourceType, WatchFailure> known =
                 statusCache.view(connection.member()).facts().unwatchableTypes();
         for (ResourceType type : RouteReports.typesOf(context.routes())) {
-            String reason = snapshot.unwatchableTypes().get(type);
-            if (reason != null && !known.containsKey(type)) {
+            WatchFailure failure = snapshot.unwatchableTypes().get(type);
+            if (failure != null && !known.containsKey(type)) {
                 warnings.accept(
                         "RoutesUnreadable",
-                        "GlobalNames cannot follow the routes in this member: " + reason);
+                        "GlobalNames cannot follow the routes in this member: "
+                                + failure.message());
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.portolan.members.health.MemberHealth;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -55,7 +56,7 @@ public record MemberView(
         Map<ResourceKey, Document> localObjects,
         Optional<Map<ResourceKey, Document>> derivedObjects,
         Map<ServiceRef, MemberService> services,
-        Map<ResourceKey, String> problems,
+        Map<ResourceKey, CopyProblem> problems,
         MemberFacts facts,
         Map<ResourceKey, ControlFinding> findings,
         Map<String, String> retainedNamespaces,
@@ -135,7 +136,7 @@ public record MemberView(
 
     /** Returns the view with the outcome of one object's plan. */
     public MemberView withOutcome(
-            ResourceKey key, Optional<String> problem, Optional<ControlFinding> finding) {
+            ResourceKey key, Optional<CopyProblem> problem, Optional<ControlFinding> finding) {
         if (problem.equals(Optional.ofNullable(problems.get(key)))
                 && finding.equals(Optional.ofNullable(findings.get(key)))) {
             return this;

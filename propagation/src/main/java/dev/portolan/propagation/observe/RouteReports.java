@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 
-import dev.portolan.members.connect.RemediationHints;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
@@ -58,8 +57,7 @@ public final class RouteReports {
         return typesOf(Set.of(route)).stream()
                 .anyMatch(type ->
                         !view.facts().syncedTypes().contains(type)
-                                && !RemediationHints.notServed(type.toString())
-                                        .equals(view.facts().unwatchableTypes().get(type)));
+                                && !view.facts().isUnserved(type));
     }
 
     /** Returns the routes whose report depends on a Gateway or Service. */

@@ -2,6 +2,7 @@ package dev.portolan.propagation.report;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.quantity.ResourceVector;
@@ -159,7 +160,16 @@ final class PlacementStatusBuilder {
                 message(view, isUpToDate),
                 unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
                 unschedulable.map(WorkloadReport.UnschedulablePods::since),
-                refusal);
+                refusal,
+                isUpToDate ? Optional.empty() : firstProblem(view));
+    }
+
+    private Optional<CopyProblem.Reason> firstProblem(MemberView view) {
+        return placement
+                .objects(workload)
+                .flatMap(key -> Stream.ofNullable(view.problems().get(key)))
+                .map(CopyProblem::reason)
+                .findFirst();
     }
 
     private String message(MemberView view, boolean isUpToDate) {
@@ -167,9 +177,9 @@ final class PlacementStatusBuilder {
             return "the member is not Ready: " + view.health().reason();
         }
         Set<String> messages = new LinkedHashSet<>();
-        String workloadProblem = view.problems().get(workload);
+        CopyProblem workloadProblem = view.problems().get(workload);
         if (workloadProblem != null) {
-            messages.add(workloadProblem);
+            messages.add(workloadProblem.message());
         }
         WorkloadReport report = view.workloads().get(workload);
         if (report != null) {
@@ -191,9 +201,9 @@ final class PlacementStatusBuilder {
         }
         for (Placement.Dependency dependency : placement.spec().dependencies()) {
             ResourceKey key = dependency.key(placement.namespace());
-            String problem = view.problems().get(key);
+            CopyProblem problem = view.problems().get(key);
             if (problem != null) {
-                messages.add(key.type() + " " + key.name() + ": " + problem);
+                messages.add(key.type() + " " + key.name() + ": " + problem.message());
             }
         }
         return MessageText.abbreviate(String.join("; ", messages));
@@ -233,9 +243,9 @@ final class PlacementStatusBuilder {
             MemberView view = views.get(share.cluster());
             if (view != null && !view.problems().isEmpty()) {
                 for (ResourceKey key : placement.objects(workload).toList()) {
-                    String problem = view.problems().getOrDefault(key, "");
-                    if (OverrideFailure.isCauseOf(problem)) {
-                        failures.add(key.type() + " " + key.name() + ": " + problem);
+                    CopyProblem problem = view.problems().get(key);
+                    if (problem != null && problem.reason() == CopyProblem.Reason.OverrideFailed) {
+                        failures.add(key.type() + " " + key.name() + ": " + problem.message());
                     }
                 }
             }

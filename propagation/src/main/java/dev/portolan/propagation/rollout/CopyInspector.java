@@ -4,6 +4,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.policy.HealthGate;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
@@ -166,12 +167,12 @@ final class CopyInspector {
             try {
                 for (DesiredObject object : objects) {
                     if (object.pins().isHeld() || !isApplied(object, member, view)) {
-                        String problem = view.problems().getOrDefault(object.key(), "");
+                        CopyProblem problem = view.problems().get(object.key());
                         return new Finding(
                                 Verdict.OUTDATED,
                                 object.key()
                                         + " is not applied"
-                                        + (problem.isEmpty() ? " yet" : ": " + problem));
+                                        + (problem == null ? " yet" : ": " + problem.message()));
                     }
                 }
             } catch (OverrideFailure e) {

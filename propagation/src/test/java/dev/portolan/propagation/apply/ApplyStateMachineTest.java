@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -142,7 +144,7 @@ class ApplyStateMachineTest {
         }
 
         assertThat(writes).hasSizeBetween(12, 25).contains(1_000L);
-        assertThat(state.problem().orElseThrow()).contains("repairs back off");
+        assertThat(state.problem().orElseThrow().message()).contains("repairs back off");
         liveObjects.put(SETTINGS, manifest());
         reconcile(400_000);
         assertThat(state.repairs()).isEmpty();
@@ -160,7 +162,7 @@ class ApplyStateMachineTest {
         facts =
                 new MemberFacts(
                         Set.of(),
-                        Map.of(SETTINGS.type(), "forbidden"),
+                        Map.of(SETTINGS.type(), WatchFailure.refused("forbidden")),
                         Map.of(),
                         Map.of(),
                         Map.of(),
@@ -236,7 +238,11 @@ class ApplyStateMachineTest {
                         : manifest();
         var update = new CopyPlan.Apply(SETTINGS, manifest(), "changed", Optional.of(copy), false);
 
-        var failure = new ApplyStateMachine.Failed("", "no", isInvalid);
+        var failure =
+                new ApplyStateMachine.Failed(
+                        "",
+                        "no",
+                        isInvalid ? CopyProblem.Reason.Invalid : CopyProblem.Reason.WriteFailed);
         assertThat(ApplyStateMachine.replacement(update, failure, context()))
                 .as("without a recorded deletion")
                 .isEmpty();

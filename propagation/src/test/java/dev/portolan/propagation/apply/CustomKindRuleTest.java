@@ -7,6 +7,7 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.connect.RemediationHints;
+import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -54,13 +55,13 @@ class CustomKindRuleTest {
                     4);
 
     private final Map<ResourceKey, Document> live = new HashMap<>();
-    private final Map<ResourceType, String> unwatchable = new HashMap<>();
+    private final Map<ResourceType, WatchFailure> unwatchable = new HashMap<>();
     private final Map<ResourceKey, String> autoscalers = new HashMap<>();
     private List<Placement> placements = List.of(placement(2, 1));
 
     @Test
     void theDefinitionGoesFirstToAMemberThatLacksTheKind() {
-        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        unwatchable.put(PROXIES, WatchFailure.unserved(PROXIES));
         assertThat(plan().applies())
                 .map(CopyPlan.Apply::key)
                 .containsExactly(DEFINITION.key(), EDGE.key());
@@ -72,7 +73,7 @@ class CustomKindRuleTest {
 
     @Test
     void aRefusedDefinitionNamesTheRoleThatAllowsOnlyThisKind() {
-        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        unwatchable.put(PROXIES, WatchFailure.unserved(PROXIES));
         String refusal = RemediationHints.withHint(403, "User \"portolan\" cannot patch");
         assertThat(
                         CustomKindRule.obstacle(
@@ -95,7 +96,7 @@ class CustomKindRuleTest {
 
     @Test
     void aDefinitionOutlivesItsObjects() {
-        unwatchable.put(PROXIES, RemediationHints.notServed(PROXIES.toString()));
+        unwatchable.put(PROXIES, WatchFailure.unserved(PROXIES));
         plan().applies().forEach(apply -> live.put(apply.key(), apply.body()));
         placements = List.of();
         ApplyContext context = context();

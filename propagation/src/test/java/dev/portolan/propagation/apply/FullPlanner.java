@@ -130,7 +130,7 @@ final class FullPlanner {
                         planApplyIfChanged(input, key, body, input.context().liveObjects().get(key))
                                 .ifPresent(applies::add));
         Set<Namespace> failingNamespaces =
-                Maps.filterValues(waiting, OverrideFailure::isCauseOf).keySet().stream()
+                Maps.filterValues(waiting, text -> text.startsWith("override ")).keySet().stream()
                         .map(ResourceKey::namespace)
                         .collect(Collectors.toSet());
         for (ResourceKey key : input.context().liveObjects().keySet()) {
@@ -402,7 +402,7 @@ final class FullPlanner {
             ResourceType type, ApplyContext context) {
         ResourceKey key = CustomKind.definitionKey(type);
         boolean isNeeded =
-                context.liveObjects().containsKey(key) || CustomKindRule.isUnserved(type, context);
+                context.liveObjects().containsKey(key) || context.facts().isUnserved(type);
         return context.desiredState()
                 .templates()
                 .apply(key)

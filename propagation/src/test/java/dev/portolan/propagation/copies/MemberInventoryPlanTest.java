@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.InventoryOptions;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.MemberFacts;
@@ -29,9 +30,9 @@ class MemberInventoryPlanTest {
                         Set.of(),
                         Map.of(
                                 ResourceType.CLUSTER_PROPERTIES,
-                                "forbidden",
+                                WatchFailure.refused("forbidden"),
                                 ResourceType.CLUSTER_PROFILES,
-                                "not served"),
+                                WatchFailure.refused("not served")),
                         Map.of(),
                         Map.of(),
                         Map.of(),

@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -141,7 +142,7 @@ class PropagationOracleTest {
                         .noneMatch(apply -> timersHaveRun || apply.verb() == CopyPlan.Verb.APPLY);
                 assertThat(left.deletes()).as("deletes left in %s", member).isEmpty();
                 if (timersHaveRun) {
-                    assertThat(view.problems())
+                    assertThat(Maps.transformValues(view.problems(), CopyProblem::message))
                             .as("problems in %s", member)
                             .isEqualTo(left.waiting());
                 }

@@ -5,6 +5,7 @@ import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
@@ -159,7 +160,10 @@ public final class TestMemberViews {
 
     /** Returns the view with a failed or deferred write of the given object. */
     public static MemberView withProblem(MemberView view, ResourceKey key, String message) {
-        return view.withOutcome(key, Optional.of(message), Optional.empty());
+        return view.withOutcome(
+                key,
+                Optional.of(new CopyProblem(CopyProblem.Reason.WriteFailed, message)),
+                Optional.empty());
     }
 
     private static MemberView observed(

@@ -5,6 +5,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -100,6 +101,8 @@ class PlacementStatusBuilderTest {
         assertThat(condition(placement, Placement.APPLIED).message())
                 .isEqualTo(
                         "not yet applied to: fra (configmaps settings: exists and is not managed)");
+        assertThat(placement.status().clusters().getFirst().notApplied())
+                .contains(CopyProblem.Reason.WriteFailed);
         assertThat(condition(placement, Placement.HEALTHY).message())
                 .isEqualTo("0 of 2 replicas are ready");
     }

@@ -121,6 +121,7 @@ spec:
                       message: {type: string, description: The reason why the workload is not applied or not ready.}
                       pending: {type: integer, format: int32, description: The number of unschedulable pods.}
                       pendingSince: {type: string, format: date-time, description: The time at which the first pod became unschedulable. The replicas are rescheduled five minutes later.}
+                      notApplied: {type: string, enum: [Waiting, OverrideFailed, AlreadyExists, Invalid, WriteFailed], description: The reason why the object or a dependency is not applied. The message has the details.}
                       refusal:
                         type: object
                         description: Present if the cluster refuses to create pods, or did so recently.

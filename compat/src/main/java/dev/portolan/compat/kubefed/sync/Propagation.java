@@ -10,9 +10,9 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ClusterAffinity;
-import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
@@ -89,7 +89,9 @@ record Propagation(String reason, String message, Map<String, String> clusters) 
                             .findFirst();
             String name = member.name().value();
             if (placed.contains(member.name())) {
-                codes.put(name, member.isReady() ? codeOf(report, applied) : NOT_READY);
+                codes.put(
+                        name,
+                        member.isReady() ? report.map(Propagation::codeOf).orElse("") : NOT_READY);
             } else if (!isDivided && allowed.contains(member)) {
                 codes.put(name, member.isReady() ? "CreationFailed" : NOT_READY);
             } else if (report.flatMap(Placement.ClusterStatus::applied).isPresent()) {
@@ -117,27 +119,14 @@ record Propagation(String reason, String message, Map<String, String> clusters) 
         return members.stream().filter(affinity::allows).toList();
     }
 
-    /** A member's message may be about its pods. It counts if the condition Applied quotes it. */
-    private static String codeOf(
-            Optional<Placement.ClusterStatus> found, Optional<Condition> applied) {
-        return found.filter(report ->
-                        applied.filter(condition ->
-                                        condition.message().contains(" " + report.cluster() + " ("))
-                                .isPresent())
-                .map(report -> {
-                    if (report.message().startsWith(report.cluster() + ": exists and ")) {
-                        return "AlreadyExists";
-                    }
-                    if (report.message().startsWith(OverrideResult.Failed.MESSAGE_PREFIX)) {
-                        return "ApplyOverridesFailed";
-                    }
-                    if (report.message().startsWith("waits ")
-                            || report.message().contains("not been observed")) {
-                        return "";
-                    }
-                    return report.applied().isPresent() ? "UpdateFailed" : "CreationFailed";
-                })
-                .orElse("");
+    private static String codeOf(Placement.ClusterStatus report) {
+        return switch (report.notApplied().orElse(CopyProblem.Reason.Waiting)) {
+            case Waiting -> "";
+            case AlreadyExists -> "AlreadyExists";
+            case OverrideFailed -> "ApplyOverridesFailed";
+            case Invalid, WriteFailed ->
+                    report.applied().isPresent() ? "UpdateFailed" : "CreationFailed";
+        };
     }
 
     boolean isInProgress() {
