@@ -36,6 +36,10 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-model</artifactId>
       <type>test-jar</type>

@@ -1,11 +1,12 @@
 package dev.portolan.propagation.copies;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 
+import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
-import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
@@ -23,6 +24,8 @@ import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Brings one object in one member to its desired state, and publishes why it cannot. */
-public final class CopyReconciler implements Reconciler<CopyKey> {
+public final class CopyReconciler implements AuditedReconciler<CopyKey> {
     private static final Duration UNOBSERVED_RECHECK = Duration.ofSeconds(1);
 
     private final LeaderContext leader;
@@ -175,6 +178,38 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 .delayAfter(key.object(), state, context, leader.clock().instant())
                 .map(ReconcileResult::after)
                 .orElse(ReconcileResult.DONE);
+    }
+
+    @Override
+    public Iterator<CopyKey> allKeys() {
+        return Iterators.concat(
+                Iterators.transform(List.copyOf(members.keySet()).iterator(), this::keysIn));
+    }
+
+    private Iterator<CopyKey> keysIn(ClusterName member) {
+        FederationSnapshot latest = leader.feed().current().orElse(FederationSnapshot.EMPTY);
+        return AffectedCopies.all(latest, leader.views().view(member)).stream()
+                .map(key -> new CopyKey(member, key))
+                .iterator();
+    }
+
+    @Override
+    public boolean differs(CopyKey copy) {
+        ResourceKey key = copy.object();
+        FederationSnapshot latest = leader.feed().current().orElse(FederationSnapshot.EMPTY);
+        Member member = members.get(copy.member());
+        if (member == null
+                || !FormerMembers.unobserved(key, latest, leader.views()::view).isEmpty()) {
+            return false;
+        }
+        ApplyStateMachine planner = member.stateMachine();
+        Instant now = leader.clock().instant();
+        return member.copies()
+                .inspect(key, latest, leader.views().view(copy.member()))
+                .map(input ->
+                        planner.plan(key, input.state(), contextOf(input), input.holds(), now))
+                .filter(step -> step.plan().writes())
+                .isPresent();
     }
 
     private ApplyContext contextOf(MemberCopies.Attempt attempt) {

@@ -134,6 +134,10 @@ final class MemberCopies {
     }
 
     private boolean isWritable() {
+        return isWritable(snapshot, view);
+    }
+
+    private static boolean isWritable(FederationSnapshot snapshot, MemberView view) {
         return view.health().acceptsWrites()
                 && view.observed()
                 && !snapshot.intents().control().isStale()
@@ -151,6 +155,22 @@ final class MemberCopies {
                                 snapshot,
                                 view,
                                 states.getOrDefault(key, CopyState.EMPTY),
+                                holdsIn(key.namespace()),
+                                order.latestChange()))
+                : Optional.empty();
+    }
+
+    /** Returns the inputs for an audit; empty while the object waits for its turn or its member. */
+    synchronized Optional<Attempt> inspect(
+            ResourceKey key, FederationSnapshot latest, MemberView latestView) {
+        CopyState state = states.getOrDefault(key, CopyState.EMPTY);
+        return isWritable(latest, latestView) && !order.pending().contains(key)
+                ? Optional.of(
+                        new Attempt(
+                                key,
+                                latest,
+                                latestView,
+                                state,
                                 holdsIn(key.namespace()),
                                 order.latestChange()))
                 : Optional.empty();

@@ -1,11 +1,12 @@
 package dev.portolan.propagation.report;
 
+import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
-import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -20,8 +21,11 @@ import dev.portolan.propagation.imports.MergedExport;
 import dev.portolan.propagation.observe.LeaderContext;
 
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +33,8 @@ import java.util.function.Consumer;
  * ServiceExport. It reads stored objects only, so that an unreachable or not yet observed member
  * removes no import.
  */
-public record ServiceImportReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+public record ServiceImportReporter(LeaderContext leader)
+        implements AuditedReconciler<ResourceKey> {
     private static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
     private static final List<ResourceType> TYPES =
             List.of(ResourceType.SERVICE_EXPORTS, ResourceType.SERVICE_IMPORTS);
@@ -50,6 +55,23 @@ public record ServiceImportReporter(LeaderContext leader) implements Reconciler<
                 leader.isOutdated(snapshot, key)
                         ? ReconcileResult.DONE
                         : ReconcileResult.write(plan(key, snapshot).stream().toList()));
+    }
+
+    @Override
+    public Iterator<ResourceKey> allKeys() {
+        FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
+        Set<ResourceKey> keys = new TreeSet<>();
+        TYPES.forEach(
+                type -> keys.addAll(ResourceRanges.ofType(snapshot.objects().keySet(), type)));
+        for (ServiceRef service : snapshot.services().exported().keySet()) {
+            keys.add(service.key(ResourceType.SERVICE_IMPORTS));
+        }
+        return keys.iterator();
+    }
+
+    @Override
+    public boolean differs(ResourceKey key) {
+        return !reconcile(key).writes().isEmpty();
     }
 
     private Optional<Write> plan(ResourceKey key, FederationSnapshot snapshot) {

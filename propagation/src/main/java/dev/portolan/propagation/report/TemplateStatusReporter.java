@@ -1,7 +1,7 @@
 package dev.portolan.propagation.report;
 
+import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
-import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.placement.UnhealthyMember;
@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ import java.util.stream.Stream;
 /**
  * Writes the status of one template and of its Placement. Every write has a revision precondition.
  */
-public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+public record TemplateStatusReporter(LeaderContext leader)
+        implements AuditedReconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(TemplateStatusReporter.class);
 
     /** The first observation of a member without a copy wakes no template. */
@@ -56,10 +58,25 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return leader.withSnapshot(snapshot -> reconcile(key, snapshot));
+        return leader.withSnapshot(
+                snapshot -> reconcile(key, snapshot, member -> report(key, member)));
     }
 
-    private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
+    @Override
+    public Iterator<ResourceKey> allKeys() {
+        FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
+        return List.copyOf(snapshot.intents().byKey().keySet()).iterator();
+    }
+
+    @Override
+    public boolean differs(ResourceKey key) {
+        return !leader.withSnapshot(snapshot -> reconcile(key, snapshot, _ -> {}))
+                .writes()
+                .isEmpty();
+    }
+
+    private ReconcileResult reconcile(
+            ResourceKey key, FederationSnapshot snapshot, Consumer<UnhealthyMember> onFailed) {
         Instant now = leader.clock().instant();
         if (snapshot.intents().orphansPods(key)) {
             return mayHaveCopies(key, snapshot, leader.reportedViews().all())
@@ -84,7 +101,7 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
             return ReconcileResult.DONE;
         }
         ApplicationFailover.Result failover = planner.failover(key);
-        failover.newlyFailed().forEach(member -> report(key, member));
+        failover.newlyFailed().forEach(onFailed);
         ReconcileResult result = ReconcileResult.write(writes);
         // A member's refusal of pods is forgotten after a time.
         Stream<Instant> retries =

@@ -4,6 +4,7 @@ import com.google.common.base.Ticker;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
+import dev.portolan.controller.ControllerAudit;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.Reconciler;
@@ -117,6 +118,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
     private final PauseGate gate;
+    private final ControllerAudit audit;
     private final KeptDeletions deletions = new KeptDeletions();
 
     private final MemberSessions sessions;
@@ -139,6 +141,7 @@ public final class MembersRuntime implements AutoCloseable {
         sessions = new MemberSessions(writes);
         leadership = ports.leadership();
         events = ports.events();
+        audit = new ControllerAudit(ports.metrics());
         this.federation = federation;
         this.options = options;
         this.clock = clock;
@@ -215,18 +218,8 @@ public final class MembersRuntime implements AutoCloseable {
                                         member -> connections.connection(member).catalog())),
                 ofCopies(
                         "copies",
-                        term ->
-                                new CopyReconciler(
-                                        contextOf(term),
-                                        new ManifestApplier(
-                                                sessions::verifiedConnection,
-                                                sessions,
-                                                federation,
-                                                () -> leadership.leaderTerm().filter(term::equals),
-                                                writes,
-                                                applies::publish),
-                                        extensions.admission(),
-                                        sessions.verifications::add)),
+                        term -> audit.watch("copies", copies(term, writes, extensions, applies))),
+                audit.controller(),
                 ofMembers("apply-summary", _ -> new ApplySummary(applies))
                         .withBatchDelay(ApplySummary.PERIOD),
                 ofCopies(
@@ -260,18 +253,44 @@ public final class MembersRuntime implements AutoCloseable {
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
-                ofReports("template-status", TemplateStatusReporter::new)
+                ofReports(
+                                "template-status",
+                                leader ->
+                                        audit.watch(
+                                                "template-status",
+                                                new TemplateStatusReporter(leader)))
                         .withBatchDelay(STATUS_DELAY),
                 ofReports("member-services", ServiceReporter::new),
                 LoadBalancerResolver.of(store, events, InetAddress::getAllByName),
                 RemotePeerReconciler.of(this::contextOf, sessions::verifiedConnection, writes),
-                ofReports("service-imports", ServiceImportReporter::new),
+                ofReports(
+                        "service-imports",
+                        leader ->
+                                audit.watch("service-imports", new ServiceImportReporter(leader))),
                 Controller.of(
                         "rollouts",
                         Concurrency.PER_NAMESPACE,
                         term ->
                                 new RolloutController(
                                         contextOf(term), limitedStore, extensions.metrics())));
+    }
+
+    private CopyReconciler copies(
+            Term term,
+            MemberWriteObserver writes,
+            Extensions extensions,
+            Listeners<ClusterName> applies) {
+        return new CopyReconciler(
+                contextOf(term),
+                new ManifestApplier(
+                        sessions::verifiedConnection,
+                        sessions,
+                        federation,
+                        () -> leadership.leaderTerm().filter(term::equals),
+                        writes,
+                        applies::publish),
+                extensions.admission(),
+                sessions.verifications::add);
     }
 
     private Controller<ResourceKey> disruptionBudgets(MemberWriteObserver writes) {

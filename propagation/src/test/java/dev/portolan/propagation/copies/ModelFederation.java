@@ -10,7 +10,9 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 
+import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.Controller;
+import dev.portolan.controller.ControllerAudit;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.controller.VirtualTimeDriver;
@@ -49,6 +51,8 @@ import dev.portolan.propagation.report.MemberStatusReporter;
 import dev.portolan.propagation.report.ServiceReporter;
 import dev.portolan.propagation.report.TemplateStatusReporter;
 import dev.portolan.propagation.rollout.RolloutController;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -91,6 +95,9 @@ final class ModelFederation implements CopyWriter {
     private final Map<ClusterName, ModelMember> members;
     private final VirtualTimeDriver driver;
     private final Instant start;
+    private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    private final ControllerAudit audit = new ControllerAudit(metrics);
+    private final Map<String, List<ResourceStore.Subscription>> subscriptions = new HashMap<>();
 
     ModelFederation(
             ResourceStore store,
@@ -121,6 +128,7 @@ final class ModelFederation implements CopyWriter {
                         events,
                         List.of(
                                 FederationFeed.controller(_ -> leader.feed(), deletions),
+                                audit.controller(),
                                 counted(
                                         "derived",
                                         MemberCluster::key,
@@ -157,7 +165,9 @@ final class ModelFederation implements CopyWriter {
     }
 
     private <K> Controller<K> counted(
-            String name, Function<K, ResourceKey> subject, Reconciler<K> reconciler) {
+            String name, Function<K, ResourceKey> subject, Reconciler<K> plain) {
+        Reconciler<K> reconciler =
+                plain instanceof AuditedReconciler<K> audited ? audit.watch(name, audited) : plain;
         return Controller.of(
                 name,
                 Controller.Concurrency.PER_NAMESPACE,
@@ -176,7 +186,8 @@ final class ModelFederation implements CopyWriter {
 
                             @Override
                             public List<ResourceStore.Subscription> subscribe(Consumer<K> enqueue) {
-                                return reconciler.subscribe(enqueue);
+                                subscriptions.put(name, reconciler.subscribe(enqueue));
+                                return subscriptions.get(name);
                             }
 
                             @Override
@@ -189,6 +200,19 @@ final class ModelFederation implements CopyWriter {
                                 }
                             }
                         });
+    }
+
+    /** Makes a controller miss all further changes of its first source, the store's feed. */
+    void cutFeedOf(String controller) {
+        subscriptions.get(controller).getFirst().close();
+    }
+
+    /** Returns the controllers in which the audit has found a missed change. */
+    List<String> controllersWithMisses() {
+        return metrics.get("portolan.controller.missed").counters().stream()
+                .filter(counter -> counter.count() > 0)
+                .map(counter -> counter.getId().getTag("controller"))
+                .toList();
     }
 
     Instant now() {

@@ -103,6 +103,8 @@ class PropagationOracleTest {
                 federation.watchesLag = seed % 4 == 0;
             }
         }
+        federation.advance(Duration.ofMinutes(12));
+        assertThat(federation.controllersWithMisses()).isEmpty();
     }
 
     private static void disturb(ModelMember member, Random random, RandomEdits edits) {
