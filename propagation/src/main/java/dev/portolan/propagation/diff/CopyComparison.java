@@ -14,7 +14,6 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ContentPins;
 import dev.portolan.propagation.apply.DesiredObject;
-import dev.portolan.propagation.apply.KeepMark;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.apply.PlacedWorkload;
@@ -78,6 +77,11 @@ public final class CopyComparison {
         Set<ClusterName> members(ResourceKey key) {
             DesiredObject desired = objects.get(key);
             return desired == null ? Set.of() : desired.shares().keySet();
+        }
+
+        boolean lacksPolicy(ResourceKey key) {
+            DesiredObject desired = objects.get(key);
+            return desired != null && desired.overrides().unknown();
         }
 
         /** Returns the copy of the newest template. */
@@ -216,10 +220,15 @@ public final class CopyComparison {
             notes.add(object + " would not be written: " + e.getMessage());
             return Optional.empty();
         }
-        if (pair.after().isEmpty() && isKept(key, member)) {
-            notes.add(
-                    object + " would stay in " + member + ", no longer managed (onDelete: Keep).");
+        if (pair.after().isPresent() && after.lacksPolicy(key)) {
+            notes.add(object + " would stay in " + member + " as it is, without a policy.");
             return Optional.empty();
+        }
+        if (before.lacksPolicy(key)) {
+            notes.add(
+                    object
+                            + " has no policy at present, so overrides that it still has are shown"
+                            + " as new.");
         }
         comparedBytes += pair.weight();
         requireWithin(comparedBytes, MAX_COMPARED_BYTES);
@@ -230,13 +239,6 @@ public final class CopyComparison {
         return isHidden || pair.before().equals(pair.after())
                 ? Optional.empty()
                 : Optional.of(pair);
-    }
-
-    /** A copy is kept if its owner is no longer placed at all, but not if the owner moves away. */
-    private boolean isKept(ResourceKey key, ClusterName member) {
-        return KeepMark.appliesTo(key)
-                && before.snapshot().controls().keptFor(key, member).stream()
-                        .anyMatch(after.snapshot().controls().isAbandoned());
     }
 
     private Optional<Document> previousCopy(ResourceKey key, ClusterName member, String object) {
