@@ -2,7 +2,6 @@ package dev.portolan.propagation.copies;
 
 import static dev.portolan.members.MemberTestManifests.deployment;
 import static dev.portolan.members.MemberTestManifests.json;
-import static dev.portolan.propagation.copies.PropagationCostTest.create;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,17 +30,17 @@ class PropagationAuditTest {
     void theAuditNamesTheControllerThatMissedAChange(String controller) {
         try (var store = new InMemoryStore()) {
             var fra = new ClusterName("fra");
-            create(
+            PropagationCostTest.create(
                     store,
                     ResourceType.MEMBER_CLUSTERS,
                     json("{'metadata': {'name': 'fra'}, 'spec': {'endpoint': 'https://a'}}"));
-            create(store, ResourceType.DEPLOYMENTS, deployment("web", 1));
+            PropagationCostTest.create(store, ResourceType.DEPLOYMENTS, deployment("web", 1));
             var placement =
                     "{'metadata': {'namespace': 'shop', 'name': 'web-deployment'}, 'spec':"
                         + " {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name':"
                         + " 'web'}, 'replicas': 1, 'clusters': [{'cluster': 'fra', 'replicas':"
                         + " 1}]}}";
-            create(store, ResourceType.PLACEMENTS, json(placement));
+            PropagationCostTest.create(store, ResourceType.PLACEMENTS, json(placement));
             var federation =
                     new ModelFederation(
                             store,
@@ -53,7 +52,7 @@ class PropagationAuditTest {
             assertThat(federation.controllersWithMisses()).isEmpty();
 
             federation.watchesLag = true;
-        federation.cutFeedOf(controller);
+            federation.cutFeedOf(controller);
             var key = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
             var edited =
                     store.get(key, ReadConsistency.LOCAL)
