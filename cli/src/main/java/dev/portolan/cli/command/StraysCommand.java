@@ -31,7 +31,7 @@ import java.util.stream.Stream;
         name = "strays",
         description =
                 "Lists, adopts or deletes the copies that nothing places in their member, and that"
-                    + " no recorded cause removes.")
+                        + " no recorded cause removes.")
 public final class StraysCommand implements Callable<Integer> {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;
@@ -42,7 +42,7 @@ public final class StraysCommand implements Callable<Integer> {
             paramLabel = "OBJECT",
             description =
                     "An object as the list shows it, such as 'deployments.apps shop/web' (default:"
-                        + " all).")
+                            + " all).")
     private List<String> objects = new ArrayList<>();
 
     @Option(
@@ -56,11 +56,13 @@ public final class StraysCommand implements Callable<Integer> {
 
     @Option(
             names = "--delete",
-            description = "Deletes the strays. A claim or a volume is deleted only if you name it.")
+            description =
+                    "Deletes the strays. A claim, a volume or a copy that has a template is deleted"
+                            + " only if you name it.")
     private boolean delete;
 
     /** One copy. The component names are the fields of the JSON format. */
-    record Stray(ClusterName member, TemplateRef template) {
+    record Stray(ClusterName member, TemplateRef template, boolean hasTemplate) {
         String object() {
             return template.key().toString();
         }
@@ -89,7 +91,10 @@ public final class StraysCommand implements Callable<Integer> {
                 member.map(registry::require).map(List::of).orElseGet(registry::members)) {
             cluster.status()
                     .strays()
-                    .forEach(template -> strays.add(new Stray(cluster.name(), template)));
+                    .forEach(copy ->
+                            strays.add(
+                                    new Stray(
+                                            cluster.name(), copy.template(), copy.hasTemplate())));
             if (cluster.status().strays().size() == MemberCluster.Status.MAX_STRAYS) {
                 output.progress(
                         cluster.name()
@@ -131,10 +136,13 @@ public final class StraysCommand implements Callable<Integer> {
         List<Stray> strays =
                 selected.stream()
                         .filter(stray ->
-                                !objects.isEmpty() || !stray.template().key().type().holdsData())
+                                !objects.isEmpty()
+                                        || !(stray.hasTemplate()
+                                                || stray.template().key().type().holdsData()))
                         .toList();
         if (strays.size() < selected.size()) {
-            output.progress("Claims and volumes stay; to delete one with its data, name it.");
+            output.progress(
+                    "Claims, volumes and copies that have a template stay, unless you name them.");
         }
         output.progress("To be deleted:\n" + table(strays));
         confirmation.require(output);
@@ -162,10 +170,15 @@ public final class StraysCommand implements Callable<Integer> {
     private static String table(List<Stray> strays) {
         return ExplainReport.table(
                 Stream.concat(
-                                Stream.of(List.of("MEMBER", "OBJECT")),
+                                Stream.of(List.of("MEMBER", "OBJECT", "TEMPLATE")),
                                 strays.stream()
                                         .map(stray ->
-                                                List.of(stray.member().value(), stray.object())))
+                                                List.of(
+                                                        stray.member().value(),
+                                                        stray.object(),
+                                                        stray.hasTemplate()
+                                                                ? "not placed there"
+                                                                : "none")))
                         .toList());
     }
 }

@@ -159,7 +159,7 @@ public record MemberCluster(
             List<NodePool> nodePools,
             Optional<Map<String, Integer>> adoptable,
             List<String> appliedTypes,
-            List<TemplateRef> strays,
+            List<StrayCopy> strays,
             Map<String, List<String>> volumeClaims,
             List<MemberAlert> alerts) {
         /**

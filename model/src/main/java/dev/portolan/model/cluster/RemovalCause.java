@@ -14,6 +14,8 @@ public record RemovalCause(Reason reason, String source) {
         Deleted("%s was deleted"),
         Requested("an administrator has asked to delete %s"),
         Moved("%s was placed elsewhere"),
+        /** Counts only once a new Placement has the object elsewhere. */
+        Rescheduled("the Placement of %s was deleted, and a new one has other members"),
         Preempted("%s was preempted"),
         Scaled("%s has a smaller share"),
         Finished("%s has finished"),

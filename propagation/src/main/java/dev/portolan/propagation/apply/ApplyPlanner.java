@@ -115,15 +115,14 @@ final class ApplyPlanner {
         Optional<CopyPlan.Delete> removal = RemovalRule.ofUnplaced(key, copy, context);
         Optional<CopyPlan.Apply> release =
                 controls.releaseIfKept(copy)
-                        .filter(_ ->
-                                removal.isPresent() || context.desiredState().templateExists(key));
+                        .filter(_ -> RemovalRule.allowsRelease(key, copy, context));
         if (release.isPresent()) {
             return controls.plan(release.get());
         }
         return removal.isEmpty()
                 ? reasonToKeep(copy)
                         .map(CopyPlan::of)
-                        .orElseGet(() -> RemovalRule.withoutCause(copy))
+                        .orElseGet(() -> RemovalRule.withoutCause(key, copy, context))
                 : withDesired(this::planDeparture)
                         .orElseGet(() -> planRemoval(copy, removal.get()));
     }
@@ -178,8 +177,12 @@ final class ApplyPlanner {
     private Optional<CopyPlan> planDeparture(DesiredObject desired) {
         int replicas = replicasToRun(desired);
         if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
+            // The copy keeps the UID that its cause names, also if its template was created again.
+            String uid =
+                    live.map(copy -> ManagedMetadata.templateOf(key, copy).uid())
+                            .orElse(desired.uid());
             return Optional.of(
-                    planManifest(desired, replicas)
+                    planManifest(desired.withUid(uid), replicas)
                             .thenWaiting(
                                     new CopyPlan.Wait(
                                             "will be removed when its replicas in other members are"

@@ -10,8 +10,10 @@ public record ControlFinding(Kind kind, String message) {
     public enum Kind {
         Suspended,
         WaitingToStart,
-        /** Nothing places the copy in its member, and no recorded cause removes it. */
-        StrayCopy,
+        /** A stray, which no recorded cause removes, has no template. */
+        UnknownCopy,
+        /** A stray has a template, but nothing places that in its member. */
+        UnplacedCopy,
         /** Another client has written the object, with Portolan's labels. */
         NotACopy,
         Drifted,
@@ -20,5 +22,9 @@ public record ControlFinding(Kind kind, String message) {
 
         /** Orphaned pods run on in a member that gets no share. */
         PodsOrphaned
+    }
+
+    public boolean isStray() {
+        return kind == Kind.UnknownCopy || kind == Kind.UnplacedCopy;
     }
 }

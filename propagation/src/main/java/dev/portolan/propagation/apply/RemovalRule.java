@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.imports.ImportNames;
 
@@ -21,15 +22,6 @@ import java.util.stream.Stream;
  * Pure.
  */
 final class RemovalRule {
-    /**
-     * The plan for a <i>stray</i>: a copy that nothing places in its member, and no cause removes.
-     */
-    static final CopyPlan STRAY =
-            CopyPlan.waitFor(
-                    ControlFinding.Kind.StrayCopy,
-                    "stays, because nothing places it there and no recorded cause removes it; see"
-                            + " `portolan strays`");
-
     static final String WRITTEN_BY_OTHERS =
             "has Portolan's labels, but another client wrote it, so it is not deleted";
 
@@ -39,10 +31,29 @@ final class RemovalRule {
      * Returns the plan for an unplaced object without a cause. An operator may have copied
      * Portolan's metadata to its own.
      */
-    static CopyPlan withoutCause(Document copy) {
-        return ManagedMetadata.isWrittenOnlyByOthers(copy)
-                ? CopyPlan.waitFor(ControlFinding.Kind.NotACopy, WRITTEN_BY_OTHERS)
-                : STRAY;
+    static CopyPlan withoutCause(ResourceKey key, Document copy, ApplyContext context) {
+        if (ManagedMetadata.isWrittenOnlyByOthers(copy)) {
+            return CopyPlan.waitFor(ControlFinding.Kind.NotACopy, WRITTEN_BY_OTHERS);
+        }
+        return CopyPlan.waitFor(
+                context.desiredState().templateExists(key)
+                        ? ControlFinding.Kind.UnplacedCopy
+                        : ControlFinding.Kind.UnknownCopy,
+                "stays, because nothing places it there and no recorded cause removes it; see"
+                        + " `portolan strays`");
+    }
+
+    /**
+     * Returns true if a copy with {@code onDelete: Keep} may be left to its member, in place of a
+     * deletion.
+     */
+    static boolean allowsRelease(ResourceKey key, Document copy, ApplyContext context) {
+        return recordOf(key, copy, context)
+                .flatMap(removal -> removal.causeIn(context.member()))
+                .or(() -> ofTemplate(key, context))
+                .filter(cause ->
+                        cause.reason() != Reason.Requested && cause.reason() != Reason.Rescheduled)
+                .isPresent();
     }
 
     /** Returns the deletion of a copy that is not placed in its member; empty without a cause. */
@@ -52,9 +63,12 @@ final class RemovalRule {
                 .filter(removal ->
                         !key.type().holdsData() || removal.givesUpDataIn(context.member()))
                 .flatMap(removal -> removal.causeIn(context.member()))
+                .filter(cause ->
+                        cause.reason() != Reason.Rescheduled
+                                || !context.desiredState().membersOf(key).isEmpty())
                 .or(() -> ofDerived(key, copy, context))
                 .or(() -> ofEmptyCopy(key, copy, context))
-                .or(() -> ofOrphaning(key, context))
+                .or(() -> ofTemplate(key, context))
                 .map(cause -> new CopyPlan.Delete(ManagedMetadata.templateOf(key, copy), cause));
     }
 
@@ -131,8 +145,16 @@ final class RemovalRule {
 
     /**
      * A template that is deleted with {@code --cascade=orphan} stays until its copies have gone.
+     * One that becomes a reservation keeps its Placement.
      */
-    private static Optional<RemovalCause> ofOrphaning(ResourceKey key, ApplyContext context) {
-        return Optional.of(key).filter(context.desiredState()::orphansPods).map(Reason.Deleted::of);
+    private static Optional<RemovalCause> ofTemplate(ResourceKey key, ApplyContext context) {
+        return context.desiredState().orphansPods(key)
+                ? Optional.of(Reason.Deleted.of(key))
+                : context.desiredState()
+                        .templates()
+                        .apply(key)
+                        .filter(_ -> !key.type().holdsData())
+                        .flatMap(template -> ReservationAnnotation.expiry(template.content()))
+                        .map(_ -> Reason.Withdrawn.of(key));
     }
 }

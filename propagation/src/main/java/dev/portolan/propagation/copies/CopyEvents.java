@@ -118,7 +118,7 @@ record CopyEvents(LeaderContext leader) {
                 message);
         leader.recordOnCopy(
                 copy,
-                isDrift || finding.kind() == ControlFinding.Kind.StrayCopy
+                isDrift || finding.isStray()
                         ? EventSink.Severity.Warning
                         : EventSink.Severity.Normal,
                 finding.kind().name(),

@@ -189,7 +189,10 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         ResourceType type = key.type();
         MemberView view = leader.views().view(member.name());
         if (!view.observed() || !view.health().acceptsWrites()) {
-            return member.wasEverReady() && !isDownSince(member, removal.templateCreated());
+            // A copy that goes by its name may be older than its template.
+            return member.wasEverReady()
+                    && (removal.template().uid().isEmpty()
+                            || !isDownSince(member, removal.templateCreated()));
         }
         if (!KeepMark.appliesTo(key)) {
             return view.localObjects().containsKey(key);

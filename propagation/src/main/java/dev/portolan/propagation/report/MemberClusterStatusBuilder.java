@@ -1,7 +1,5 @@
 package dev.portolan.propagation.report;
 
-import com.google.common.collect.Maps;
-
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.AgentHealth;
@@ -9,7 +7,7 @@ import dev.portolan.members.health.MemberHealth;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
@@ -86,7 +84,7 @@ final class MemberClusterStatusBuilder {
             conditions.removeIf(condition -> condition.type().equals(NAMESPACES_RETAINED));
         }
         List<ResourceKey> strays =
-                strays(member.status(), view).stream().map(TemplateRef::key).toList();
+                strays(member.status(), view).stream().map(StrayCopy::key).toList();
         if (strays.isEmpty()) {
             conditions.removeIf(condition -> condition.type().equals(COPIES_ACCOUNTED));
         } else {
@@ -104,17 +102,19 @@ final class MemberClusterStatusBuilder {
         return stored.edit(root -> root.set("status", Json.tree(status)));
     }
 
-    private static List<TemplateRef> strays(MemberCluster.Status before, MemberView view) {
+    private static List<StrayCopy> strays(MemberCluster.Status before, MemberView view) {
         if (!view.planned()) {
             return before.strays();
         }
-        return Maps.filterValues(
-                        view.findings(), finding -> finding.kind() == ControlFinding.Kind.StrayCopy)
-                .keySet()
-                .stream()
-                .flatMap(key ->
-                        Stream.ofNullable(view.managedObjects().get(key))
-                                .map(copy -> ManagedMetadata.templateOf(key, copy)))
+        return view.findings().entrySet().stream()
+                .filter(entry -> entry.getValue().isStray())
+                .flatMap(entry ->
+                        Stream.ofNullable(view.managedObjects().get(entry.getKey()))
+                                .map(copy ->
+                                        new StrayCopy(
+                                                ManagedMetadata.templateOf(entry.getKey(), copy),
+                                                entry.getValue().kind()
+                                                        == ControlFinding.Kind.UnplacedCopy)))
                 .limit(MemberCluster.Status.MAX_STRAYS)
                 .toList();
     }

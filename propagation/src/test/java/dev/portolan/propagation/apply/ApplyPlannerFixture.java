@@ -90,7 +90,9 @@ abstract class ApplyPlannerFixture {
         if (key.type().equals(ResourceType.NAMESPACES)) {
             return Optional.ofNullable(namespaces.get(Namespace.of(key.name())));
         }
-        return templatesExist && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+        return templatesExist
+                        && !key.type().equals(ResourceType.CONTROL_STATES)
+                        && !key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
                 ? Optional.of(StoredObject.derived(key, Revision.ZERO, templateContent))
                 : Optional.empty();
     }

@@ -83,8 +83,7 @@ final class FullControlledPlanner {
                 && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
                 && KeepMark.appliesTo(key)
                 && !context.desiredState().holds().unreadable().contains(key.namespace())
-                && (context.desiredState().templateExists(key)
-                        || RemovalRule.ofUnplaced(key, copy, context).isPresent())
+                && RemovalRule.allowsRelease(key, copy, context)
                 && KeepMark.shouldRelease(key, copy, context)) {
             deletes.remove(key);
             waiting.remove(key);

@@ -109,7 +109,14 @@ final class FullPlanner {
                                                 key,
                                                 "will be removed when its replicas in other members"
                                                         + " are ready");
-                                        planApplyIfChanged(input, desired, replicas, live)
+                                        planApplyIfChanged(
+                                                        input,
+                                                        desired.withUid(
+                                                                ManagedMetadata.templateOf(
+                                                                                key, live)
+                                                                        .uid()),
+                                                        replicas,
+                                                        live)
                                                 .ifPresent(applies::add);
                                     }
                                 }));
@@ -163,7 +170,7 @@ final class FullPlanner {
                                                             key.type())
                                                     && context.desiredState().templateExists(key)))
                     .or(() ->
-                            RemovalRule.STRAY
+                            RemovalRule.withoutCause(key, copy, context)
                                     .waiting()
                                     .map(CopyPlan.Wait::reason)
                                     .filter(_ -> !hasCause))

@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause.Reason;
+import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -69,7 +70,7 @@ class RemovalTest {
 
         assertThat(federation.writes).isEmpty();
         assertThat(strays())
-                .extracting(TemplateRef::key)
+                .extracting(StrayCopy::key)
                 .containsExactlyInAnyOrder(DB, SETTINGS, DATA);
     }
 
@@ -102,6 +103,97 @@ class RemovalTest {
     }
 
     @Test
+    void aNewPlacementElsewhereIsAMove() {
+        delete(PLACEMENT);
+        place(LON);
+        settle();
+
+        assertThat(federation.causes)
+                .isEqualTo(Map.of(new CopyKey(FRA, SETTINGS), Reason.Rescheduled));
+        assertThat(strays()).isEmpty();
+    }
+
+    @Test
+    void aStrayThatIsToBeKeptStaysManagedUntilItIsDeleted() {
+        restoreEmptyBackup();
+        fra.edit(
+                SETTINGS,
+                root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.KEEP_FOR, "statefulsets.apps/db"));
+        createTemplates("adopted");
+        settle();
+        assertThat(strays()).contains(new StrayCopy(TemplateRef.of(SETTINGS, "first"), true));
+
+        create(
+                store,
+                ResourceType.REMOVALS,
+                Removal.of(TemplateRef.of(SETTINGS, "first"))
+                        .with(List.of(FRA), Reason.Requested.of(SETTINGS))
+                        .toDocument());
+        settle();
+
+        assertThat(federation.writes).containsExactly("fra: DELETE " + SETTINGS);
+    }
+
+    @Test
+    void theCopyOfAnEarlierTemplateDrainsUnderItsOwnCause() {
+        fra.runControllers();
+        fra.toggleReady();
+        settle();
+        delete(DB, PLACEMENT);
+        create(
+                store,
+                DB.type(),
+                json(
+                        "{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'namespace':"
+                                + " 'shop', 'name': 'db', 'uid': 'second'}}"));
+        place(LON);
+        fra.toggleReady();
+        settle();
+        assertThat(fra.keys()).contains(DB);
+
+        lon.runControllers();
+        settle();
+
+        assertThat(fra.keys()).doesNotContain(DB);
+    }
+
+    @Test
+    void aWorkloadThatBecomesAReservationStops() {
+        Document reservation =
+                federation
+                        .snapshot()
+                        .objects()
+                        .get(DB)
+                        .content()
+                        .edit(root ->
+                                root.withObject("/metadata/annotations")
+                                        .put(
+                                                "portolan.dev/reserved-until",
+                                                "2099-01-01T00:00:00Z"));
+        var _ = store.write(new Write.Update(DB, reservation, Optional.empty()));
+        settle();
+
+        assertThat(fra.find(DB).orElseThrow().at("spec", "replicas").asInt(1)).isZero();
+    }
+
+    @Test
+    void theEndOfAnExportWaitsForAMemberThatMayHaveAnEarlierImport() {
+        lon.toggleReady();
+        settle();
+        create(
+                store,
+                ResourceType.SERVICE_EXPORTS,
+                json(
+                        "{'metadata': {'namespace': 'shop', 'name': 'db', 'creationTimestamp': '%s'}}"
+                                .formatted(federation.now())));
+        delete(key(ResourceType.SERVICE_EXPORTS, "db"));
+
+        assertThat(removals()).containsExactly(key(ResourceType.SERVICE_IMPORTS, "db"));
+    }
+
+    @Test
     void anAdministratorDeletesOneStray() {
         restoreEmptyBackup();
         create(
@@ -113,7 +205,7 @@ class RemovalTest {
         settle();
 
         assertThat(federation.writes).containsExactly("fra: DELETE " + DATA);
-        assertThat(strays()).extracting(TemplateRef::key).containsExactlyInAnyOrder(DB, SETTINGS);
+        assertThat(strays()).extracting(StrayCopy::key).containsExactlyInAnyOrder(DB, SETTINGS);
     }
 
     @Test
@@ -171,7 +263,7 @@ class RemovalTest {
                 store,
                 SETTINGS.type(),
                 json(
-                        "{'metadata': {'namespace': 'shop', 'name': 'brief', 'creationTimestamp': '%s'}}"
+                        "{'metadata': {'namespace': 'shop', 'name': 'brief', 'uid': 'b', 'creationTimestamp': '%s'}}"
                                 .formatted(federation.now())));
         delete(key(SETTINGS.type(), "brief"));
 
@@ -321,7 +413,7 @@ class RemovalTest {
         federation.advance(Duration.ofMinutes(3));
     }
 
-    private List<TemplateRef> strays() {
+    private List<StrayCopy> strays() {
         return federation.snapshot().members().get(FRA).cluster().status().strays();
     }
 

@@ -143,7 +143,12 @@ spec:
                 strays:
                   type: array
                   description: The first 500 copies that nothing places in the cluster and that no recorded cause removes. They keep running; see portolan strays.
-                  items: {$ref: dev.portolan.TemplateRef}
+                  items:
+                    type: object
+                    required: [template]
+                    properties:
+                      template: {$ref: dev.portolan.TemplateRef, description: The template from which the copy was made.}
+                      hasTemplate: {type: boolean, description: Whether the control cluster has a template of that name now.}
                 appliedTypes:
                   type: array
                   description: The resource types that may have been propagated to the cluster, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.

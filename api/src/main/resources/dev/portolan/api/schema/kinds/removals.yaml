@@ -43,5 +43,5 @@ spec:
                     type: object
                     required: [reason]
                     properties:
-                      reason: {type: string, enum: [Deleted, Requested, Moved, Preempted, Scaled, Finished, Unused, Withdrawn, Temporary], description: The kind of cause. Only Requested deletes a claim.}
+                      reason: {type: string, enum: [Deleted, Requested, Moved, Rescheduled, Preempted, Scaled, Finished, Unused, Withdrawn, Temporary], description: The kind of cause. Only Requested deletes a claim.}
                       source: {type: string, description: "The object that the cause is about, such as the workload that used this one."}

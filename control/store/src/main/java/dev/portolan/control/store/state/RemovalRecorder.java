@@ -140,7 +140,9 @@ final class RemovalRecorder {
         }
     }
 
-    /** The deletion of a Placement is no cause in itself: its template must have come to an end. */
+    /**
+     * The deletion of a Placement is no cause in itself: its template must end, or be placed anew.
+     */
     private void onPlacementDeleted(Placement placement, Revision created) {
         Optional<StoredObject> template = templateOf(placement);
         if (template.isEmpty() || ObjectFields.isTerminating(template.get().content())) {
@@ -153,6 +155,8 @@ final class RemovalRecorder {
                 && template.get().created().isAfter(placement.spec().basedOn())) {
             // The Placement was for an earlier template, and may have sent this one in its place.
             recordDeparture(placement, template, placement.members(), Reason.Deleted);
+        } else {
+            recordDeparture(placement, template, placement.members(), Reason.Rescheduled);
         }
     }
 
