@@ -206,6 +206,19 @@ public final class ManagedMetadata {
         return term(copy).filter(term -> term.value() < control.status().resumeTerm()).isPresent();
     }
 
+    /**
+     * Returns true if a former leader wrote a copy after its last recorded announcement. No lease
+     * then shows whether the log still has the copy's revision, or was rolled back.
+     */
+    public static boolean isUnannounced(Document copy, ControlState control) {
+        List<ControlState.Leader> leaders = control.status().leaders();
+        long term = term(copy).map(Term::value).orElse(0L);
+        long revision = revision(copy).map(Revision::value).orElse(0L);
+        return leaders.stream()
+                        .anyMatch(leader -> leader.term() == term && leader.revision() < revision)
+                && leaders.getLast().term() > term;
+    }
+
     /** Returns a copy of the manifest with the federation label and the content digest added. */
     public static Document stamp(Document body, FederationUid federation) {
         return body.edit(root -> stampInPlace(root, federation));

@@ -65,6 +65,7 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects, ControlSt
 
     private boolean mayRollBack(Document live) {
         return ManagedMetadata.predatesResume(live, control)
+                || ManagedMetadata.isUnannounced(live, control)
                 || live.has("metadata", "annotations", ManagedMetadata.ROLLING_BACK);
     }
 
