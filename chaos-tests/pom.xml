@@ -118,6 +118,12 @@
       <artifactId>portolan-replication</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-controller</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Only tests use these three directly, but test scope would hide them from the etcd engine. -->
     <dependency>
       <groupId>io.grpc</groupId>

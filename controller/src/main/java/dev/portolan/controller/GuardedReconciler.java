@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
@@ -86,6 +87,10 @@ final class GuardedReconciler<K> {
         return reconciler.types().isEmpty()
                 ? () -> {}
                 : store.watch(reconciler.types(), Namespace.NONE, revision, listener);
+    }
+
+    boolean watches(ResourceType type) {
+        return reconciler.watchesAllTypes() || reconciler.types().contains(type);
     }
 
     /** Lists the watched objects as of a revision. */

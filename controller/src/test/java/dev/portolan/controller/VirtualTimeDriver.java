@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Runs controllers on the caller's thread, in virtual time, with the queue and the error handling
@@ -27,15 +29,61 @@ public final class VirtualTimeDriver {
 
     private final ResourceStore store;
     private final List<Session<?>> sessions = new ArrayList<>();
+    private final Optional<Replay> replay;
     private long nowNanos;
+
+    /**
+     * The settings of a long simulation.
+     *
+     * @param changesAfter returns the store's history, which is cheaper than lists and skips no
+     *     version
+     * @param order the order of keys that are queued together. Without it they follow hash sets,
+     *     which differ from JVM to JVM.
+     */
+    public record Replay(
+            Function<Revision, List<WatchEvent>> changesAfter, Comparator<Object> order) {}
 
     public VirtualTimeDriver(
             ResourceStore store,
             Term term,
             EventSink events,
             List<? extends Controller<?>> controllers) {
+        this(store, term, events, new ControllerFailures(), controllers, Optional.empty());
+    }
+
+    public VirtualTimeDriver(
+            ControllerRuntime.Ports ports,
+            List<? extends Controller<?>> controllers,
+            Replay replay) {
+        this(
+                ports.store(),
+                ports.leadership().leaderTerm().orElseThrow(),
+                ports.events(),
+                ports.failures(),
+                controllers,
+                Optional.of(replay));
+    }
+
+    private VirtualTimeDriver(
+            ResourceStore store,
+            Term term,
+            EventSink events,
+            ControllerFailures failures,
+            List<? extends Controller<?>> controllers,
+            Optional<Replay> replay) {
         this.store = store;
-        controllers.forEach(controller -> sessions.add(new Session<>(controller, term, events)));
+        this.replay = replay;
+        controllers.forEach(
+                controller -> sessions.add(new Session<>(controller, term, events, failures)));
+    }
+
+    /** Ends the term, and the reconcilers' subscriptions. */
+    public void stop() {
+        for (Session<?> session : sessions) {
+            session.subscriptions.forEach(ResourceStore.Subscription::close);
+            session.reconciler.close();
+        }
+        sessions.clear();
     }
 
     /** Returns the virtual time since the start. */
@@ -77,18 +125,31 @@ public final class VirtualTimeDriver {
     private final class Session<K> {
         private final GuardedReconciler<K> reconciler;
         private final ReconcileQueue<K> queue;
+        private final List<ResourceStore.Subscription> subscriptions;
+        private final List<K> unordered = new ArrayList<>();
         private Map<ResourceKey, StoredObject> seen = Map.of();
+        private @Nullable Revision seenRevision;
 
-        Session(Controller<K> controller, Term term, EventSink events) {
+        Session(
+                Controller<K> controller,
+                Term term,
+                EventSink events,
+                ControllerFailures failures) {
             reconciler =
-                    new GuardedReconciler<>(
-                            controller, term, store, events, new ControllerFailures(), () -> {});
+                    new GuardedReconciler<>(controller, term, store, events, failures, () -> {});
             queue = new ReconcileQueue<>(controller);
-            var _ = reconciler.subscribe(key -> queue.add(key, nowNanos));
+            subscriptions = reconciler.subscribe(this::enqueue);
         }
 
         boolean step() {
             observeChanges();
+            if (!unordered.isEmpty()) {
+                unordered.stream()
+                        .distinct()
+                        .sorted(replay.orElseThrow().order())
+                        .forEach(key -> queue.add(key, nowNanos));
+                unordered.clear();
+            }
             Optional<K> next = queue.poll(nowNanos);
             next.ifPresent(key -> queue.finish(key, reconciler.reconcile(key), nowNanos));
             return next.isPresent();
@@ -96,6 +157,19 @@ public final class VirtualTimeDriver {
 
         private void observeChanges() {
             Revision revision = store.revision();
+            if (replay.isEmpty() || seenRevision == null) {
+                compareLists(revision);
+            } else if (!revision.equals(seenRevision)) {
+                for (WatchEvent event : replay.get().changesAfter().apply(seenRevision)) {
+                    if (reconciler.watches(event.object().key().type())) {
+                        observe(event);
+                    }
+                }
+            }
+            seenRevision = revision;
+        }
+
+        private void compareLists(Revision revision) {
             Map<ResourceKey, StoredObject> current = new TreeMap<>();
             reconciler.listAt(revision).forEach(object -> current.put(object.key(), object));
             seen.forEach((key, before) -> {
@@ -131,7 +205,15 @@ public final class VirtualTimeDriver {
         }
 
         private void observe(WatchEvent event) {
-            reconciler.observe(event, key -> queue.add(key, nowNanos));
+            reconciler.observe(event, this::enqueue);
+        }
+
+        private void enqueue(K key) {
+            if (replay.isPresent()) {
+                unordered.add(key);
+            } else {
+                queue.add(key, nowNanos);
+            }
         }
     }
 }

@@ -104,7 +104,8 @@ public final class DocumentSerialization extends KubernetesSerialization {
         return list;
     }
 
-    private static GenericKubernetesResource resourceOf(JsonNode object) {
+    /** Wraps an object for an informer; the inverse of {@link #documentOf}. */
+    public static GenericKubernetesResource resourceOf(JsonNode object) {
         JsonNode source = object.path("metadata");
         var metadata = new ObjectMeta();
         metadata.setNamespace(source.path("namespace").textValue());
