@@ -22,7 +22,7 @@ public final class FederationAdmission {
     public static List<AdmissionCheck> checks(
             KindLookup kinds, ResourceStore store, Supplier<FederationState> states) {
         List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
-        admissions.add(new DnsNameAdmission(new GlobalNameValidator(states::get)));
+        admissions.add(new DnsNameAdmission(new GlobalNameValidator(states)));
         admissions.add(new AutoscalerCheck());
         admissions.add(new QueryCheck());
         admissions.add(new WorkloadAdmission(new WorkloadAdmissionCheck(store)));
