@@ -101,7 +101,7 @@ public final class CopyTemplate {
     }
 
     /**
-     * Returns the part of a value that a {@code fieldsV1} set names. An empty set stands for the
+     * Returns the part of a value that a set of managed fields names. An empty set stands for the
      * whole value.
      */
     private static JsonNode owned(JsonNode value, JsonNode fields) {

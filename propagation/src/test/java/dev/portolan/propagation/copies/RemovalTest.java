@@ -1,7 +1,6 @@
 package dev.portolan.propagation.copies;
 
 import static dev.portolan.members.MemberTestManifests.json;
-import static dev.portolan.propagation.copies.PropagationCostTest.create;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -125,8 +124,7 @@ class RemovalTest {
         settle();
         assertThat(strays()).contains(new StrayCopy(TemplateRef.of(SETTINGS, "first"), true));
 
-        create(
-                store,
+        put(
                 ResourceType.REMOVALS,
                 Removal.of(TemplateRef.of(SETTINGS, "first"))
                         .with(List.of(FRA), Reason.Requested.of(SETTINGS))
@@ -142,8 +140,7 @@ class RemovalTest {
         fra.toggleReady();
         settle();
         delete(DB, PLACEMENT);
-        create(
-                store,
+        put(
                 DB.type(),
                 json(
                         "{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'namespace':"
@@ -182,8 +179,7 @@ class RemovalTest {
     void theEndOfAnExportWaitsForAMemberThatMayHaveAnEarlierImport() {
         lon.toggleReady();
         settle();
-        create(
-                store,
+        put(
                 ResourceType.SERVICE_EXPORTS,
                 json(
                         "{'metadata': {'namespace': 'shop', 'name': 'db', 'creationTimestamp': '%s'}}"
@@ -196,8 +192,7 @@ class RemovalTest {
     @Test
     void anAdministratorDeletesOneStray() {
         restoreEmptyBackup();
-        create(
-                store,
+        put(
                 ResourceType.REMOVALS,
                 Removal.of(TemplateRef.of(DATA, "first"))
                         .with(List.of(FRA), Reason.Requested.of(DATA))
@@ -259,8 +254,7 @@ class RemovalTest {
     void recordsDoNotPileUpWhileAMemberIsDown() {
         lon.toggleReady();
         settle();
-        create(
-                store,
+        put(
                 SETTINGS.type(),
                 json(
                         "{'metadata': {'namespace': 'shop', 'name': 'brief', 'uid': 'b', 'creationTimestamp': '%s'}}"
@@ -285,16 +279,14 @@ class RemovalTest {
 
     @Test
     void theConfigurationOfADrillGoesWithTheDrill() {
-        create(
-                store,
+        put(
                 ResourceType.PROTECTED_APPLICATIONS,
                 json(
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'db'},
                          'spec': {'policyRef': 'gold', 'workload': {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db'}}}
                         """));
-        create(
-                store,
+        put(
                 ResourceType.RECOVERY_OPERATIONS,
                 json(
                         """
@@ -326,8 +318,7 @@ class RemovalTest {
         settle();
         assertThat(lon.keys()).contains(imported);
 
-        create(
-                store,
+        put(
                 ResourceType.SERVICE_EXPORTS,
                 json("{'metadata': {'namespace': 'shop', 'name': 'db'}}"));
         delete(key(ResourceType.SERVICE_EXPORTS, "db"));
@@ -345,8 +336,7 @@ class RemovalTest {
 
     private void join() {
         for (ClusterName member : List.of(FRA, LON)) {
-            create(
-                    store,
+            put(
                     ResourceType.MEMBER_CLUSTERS,
                     json(
                             "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
@@ -358,16 +348,9 @@ class RemovalTest {
         String object =
                 "{'apiVersion': '%s', 'kind': '%s', 'metadata': {'namespace': 'shop', 'name': '%s',"
                         + " 'uid': '%s'}, 'spec': {%s}}";
-        create(
-                store,
-                SETTINGS.type(),
-                json(object.formatted("v1", "ConfigMap", "settings", uid, "")));
-        create(
-                store,
-                DATA.type(),
-                json(object.formatted("v1", "PersistentVolumeClaim", "data", uid, "")));
-        create(
-                store,
+        put(SETTINGS.type(), json(object.formatted("v1", "ConfigMap", "settings", uid, "")));
+        put(DATA.type(), json(object.formatted("v1", "PersistentVolumeClaim", "data", uid, "")));
+        put(
                 DB.type(),
                 json(
                         object.formatted(
@@ -394,6 +377,10 @@ class RemovalTest {
                 store.write(
                         Write.createOrUpdate(
                                 PLACEMENT, placement, store.get(PLACEMENT, ReadConsistency.LOCAL)));
+    }
+
+    private void put(ResourceType type, Document object) {
+        PropagationCostTest.create(store, type, object);
     }
 
     private void elect() {
