@@ -184,10 +184,12 @@ class OutageAlertsIT {
                                 "portolan_dr_last_backup_timestamp_seconds",
                                 "portolan_dns_dnstap_dropped_total",
                                 "portolan_dns_udp_limited_total"));
-        // The last recovery of the story is a failback.
-        expected.remove("portolan_dr_last_recovery_outage_seconds");
-        assertThat(MonitoringFiles.served(demo.nodes()))
-                .containsExactlyInAnyOrderEntriesOf(expected);
+        // The failback that follows the story ends this series at any moment.
+        String outage = "portolan_dr_last_recovery_outage_seconds";
+        assertThat(prometheus.query("max_over_time(" + outage + "[1h])")).isNotEmpty();
+        var served = new TreeMap<>(MonitoringFiles.served(demo.nodes()));
+        served.putIfAbsent(outage, expected.get(outage));
+        assertThat(served).containsExactlyInAnyOrderEntriesOf(expected);
     }
 
     /** Writes the result of a drill to the status, because simulated members cannot run one. */
