@@ -3,6 +3,7 @@ package dev.portolan.api.admission;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.control.ControlState;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -24,6 +25,16 @@ final class RecoveryCheck implements AdmissionCheck {
                 && input.oldObject().isPresent()
                 && !input.keeps("spec")) {
             return Review.forbidden("spec", "field is immutable; create another RecoveryOperation");
+        }
+        // It would otherwise start at the resume, when nobody expects it any more.
+        if (input.hasType(ResourceType.RECOVERY_OPERATIONS)
+                && input.oldObject().isEmpty()
+                && input.all(ResourceType.CONTROL_STATES).stream()
+                        .map(ControlState::read)
+                        .anyMatch(ControlState::isStale)) {
+            return Review.forbidden(
+                    "spec",
+                    "the control cluster's state may be outdated; run `portolan resume` first");
         }
         if (input.hasType(ResourceType.PROTECTED_APPLICATIONS) && namesUnfenceableKind(input)) {
             return Review.invalid(

@@ -30,6 +30,30 @@ final class RecoveryWritesTest {
     private final InProcessApiClient api = new InProcessApiClient().withDefaultRoles();
 
     @Test
+    void aStaleControlClusterKeepsItsPauseAndAcceptsNoOperation() {
+        String states = "/apis/portolan.dev/v1alpha1/controlstates";
+        api.expect(422, "root", "POST", states, "{'metadata':{'name':'other'}}");
+        api.expect(201, "root", "POST", states, "{'metadata':{'name':'federation'}}");
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                states + "/federation/status",
+                "{'status':{'stale':{'cause':'Restored'}}}");
+
+        api.expect(403, "root", "DELETE", states + "/federation", "");
+        assertThat(
+                        api.expect(
+                                        422,
+                                        "root",
+                                        "POST",
+                                        PORTOLAN_API + "recoveryoperations",
+                                        "{'metadata':{'name':'f'},'spec':{'application':'db','type':'Failover'}}")
+                                .text("message"))
+                .contains("portolan resume");
+    }
+
+    @Test
     void dependenciesMayNotFormACycle() {
         String applications = PORTOLAN_API + "protectedapplications";
         api.expect(201, "root", "POST", applications, application("db"));

@@ -18,6 +18,7 @@ import dev.portolan.model.control.ControlState.Change;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceType;
@@ -25,6 +26,9 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.runtime.MembersRuntime;
@@ -165,6 +169,42 @@ class ControlPauseIT {
 
         request(production, ControlState.Spec.RUNNING);
         await(() -> value().equals("new"));
+    }
+
+    @Test
+    void aStaleLeaderMayOnlyVoteAndLeavesTheTerm() {
+        VolumeGroup.Spec spec =
+                VolumeGroup.Spec.of(
+                                GroupName.parse("shop/db/data"),
+                                VolumeGroup.Role.Primary,
+                                List.of("data"),
+                                new Epoch(1))
+                        .withIntervalSeconds(5);
+        VolumeGroup.Spec live = VolumeGroup.read(apply(spec, 7)).spec();
+        await(() -> {
+            Optional<StoredObject> stored = production.get(ControlState.KEY, ReadConsistency.LOCAL);
+            return production.write(
+                            ControlState.of(stored)
+                                    .asStale(Cause.Restored, 0)
+                                    .replacing(stored, Instant.EPOCH))
+                    instanceof WriteOutcome.Written;
+        });
+
+        Document voted = apply(live.withRenewed(3), 9);
+
+        assertThat(VolumeGroup.read(voted).spec().renewed()).isEqualTo(3);
+        assertThat(ManagedMetadata.term(voted)).contains(new Term(7));
+        assertThatThrownBy(() -> apply(live.withEpoch(new Epoch(2)), 9))
+                .hasMessageContaining("is paused");
+    }
+
+    private Document apply(VolumeGroup.Spec spec, long term) {
+        Document group =
+                json(
+                        "{'apiVersion': 'portolan.dev/v1alpha1', 'kind': 'VolumeGroup', 'metadata':"
+                            + " {'namespace': 'shop', 'name': 'db-data'}}");
+        return leader.port()
+                .apply(FRA, group.edit(root -> root.set("spec", Json.tree(spec))), new Term(term));
     }
 
     private void assertRefusesWrites(MembersRuntime runtime) {
