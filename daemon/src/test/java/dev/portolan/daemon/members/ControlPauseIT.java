@@ -202,7 +202,7 @@ class ControlPauseIT {
         Document group =
                 json(
                         "{'apiVersion': 'portolan.dev/v1alpha1', 'kind': 'VolumeGroup', 'metadata':"
-                            + " {'namespace': 'shop', 'name': 'db-data'}}");
+                                + " {'namespace': 'shop', 'name': 'db-data'}}");
         return leader.port()
                 .apply(FRA, group.edit(root -> root.set("spec", Json.tree(spec))), new Term(term));
     }

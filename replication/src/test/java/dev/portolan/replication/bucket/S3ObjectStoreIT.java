@@ -46,6 +46,26 @@ class S3ObjectStoreIT {
     @TempDir Path directory;
 
     @Test
+    void aPausedStoreSendsNoChange() throws IOException {
+        var access =
+                new BucketAccess(
+                        new S3Bucket("http://127.0.0.1:1", "", "any", "", "", Optional.empty()),
+                        SeaweedFs.USER,
+                        SeaweedFs.PASSWORD,
+                        SeaweedFs.KEY);
+        Path file = Files.writeString(directory.resolve("file"), "any");
+        var item = new ObjectStore.Item("key", "", 3, Instant.EPOCH);
+        try (var store = new S3ObjectStore(access, TIMEOUT, () -> true)) {
+            assertThatThrownBy(() -> store.put("key", file, Optional.empty()))
+                    .hasMessageContaining("paused");
+            assertThatThrownBy(() -> store.putIfAbsent("key", file)).hasMessageContaining("paused");
+            assertThatThrownBy(() -> store.extendLock(item, Instant.EPOCH))
+                    .hasMessageContaining("paused");
+            assertThatThrownBy(() -> store.delete(item)).hasMessageContaining("paused");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aLockedObjectCannotBeDeletedOrHidden() throws IOException {
         try (var server = new SeaweedFs(directory.resolve("server"))) {
