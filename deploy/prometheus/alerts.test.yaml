@@ -4,13 +4,6 @@ rule_files: [alerts.yaml]
 tests:
   - interval: 1m
     input_series:
-      - {series: 'portolan_paused{job="portolan",instance="a",cause="Overtaken"}', values: 0x4 1x15}
-    alert_rule_test:
-      - {alertname: PortolanPaused, eval_time: 4m}
-      - {alertname: PortolanPaused, eval_time: 7m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, cause: Overtaken},
-          exp_annotations: {summary: "The control cluster is paused (Overtaken), so nothing fails over by itself.", runbook_url: deploy/prometheus/runbooks/PortolanPaused.md}}]}
-  - interval: 1m
-    input_series:
       - {series: 'portolan_leading{job="portolan",instance="a"}', values: 1x4 stale}
     alert_rule_test:
       - {alertname: PortolanDown, eval_time: 4m}
@@ -51,6 +44,13 @@ tests:
       - {alertname: PortolanNodeWithoutQuorum, eval_time: 4m}
       - {alertname: PortolanNodeWithoutQuorum, eval_time: 7m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, instance: a},
           exp_annotations: {summary: "Control node a is cut off from the quorum.", runbook_url: deploy/prometheus/runbooks/PortolanNodeWithoutQuorum.md}}]}
+  - interval: 1m
+    input_series:
+      - {series: 'portolan_paused{job="portolan",instance="a",cause="Overtaken"}', values: 0x4 1x15}
+    alert_rule_test:
+      - {alertname: PortolanPaused, eval_time: 4m}
+      - {alertname: PortolanPaused, eval_time: 7m, exp_alerts: [{exp_labels: {severity: critical, job: portolan, cause: Overtaken},
+          exp_annotations: {summary: "The control cluster is paused (Overtaken), so nothing fails over by itself.", runbook_url: deploy/prometheus/runbooks/PortolanPaused.md}}]}
   - interval: 1m
     input_series:
       - {series: 'portolan_leading{job="portolan",instance="a"}', values: 0x20}
