@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.cluster.WorkloadAdoption;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;

@@ -1,8 +1,8 @@
 package dev.portolan.telemetry;
 
 import dev.portolan.control.store.state.FederationState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;

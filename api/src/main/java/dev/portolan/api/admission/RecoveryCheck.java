@@ -3,7 +3,7 @@ package dev.portolan.api.admission;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.validation.AdmissionCheck;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;

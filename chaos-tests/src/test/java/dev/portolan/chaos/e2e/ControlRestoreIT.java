@@ -4,7 +4,7 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -259,7 +259,7 @@ class ControlRestoreIT {
                                         .field(
                                                 "protectedapplication/files",
                                                 "{.status.primary} {.status.phase}"
-                                                    + " {.status.reason}"))
+                                                        + " {.status.reason}"))
                         .startsWith(member + " Protected"));
         awaitPods("app=files", 1);
     }

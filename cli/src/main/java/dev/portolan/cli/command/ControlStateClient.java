@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ConditionPoller;
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -63,6 +63,6 @@ record ControlStateClient(ControlClient control) {
                 .orElseThrow(() ->
                         new ClientException(
                                 "the leader has not answered; see `kubectl get controlstate"
-                                    + " federation -o yaml`"));
+                                        + " federation -o yaml`"));
     }
 }

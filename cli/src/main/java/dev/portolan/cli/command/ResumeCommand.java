@@ -3,7 +3,7 @@ package dev.portolan.cli.command;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.report.ExplainReport;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -37,7 +37,7 @@ public final class ResumeCommand implements Callable<Integer> {
             split = ",",
             description =
                     "Resumes although this member does not answer, sees another leader, or objects"
-                        + " otherwise.")
+                            + " otherwise.")
     private List<String> overrule = new ArrayList<>();
 
     @Override

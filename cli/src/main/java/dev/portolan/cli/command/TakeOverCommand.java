@@ -1,7 +1,7 @@
 package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
         name = "take-over",
         description =
                 "Makes templates of the members' copies that are newer than a restored backup, or"
-                    + " unknown to it.")
+                        + " unknown to it.")
 public final class TakeOverCommand implements Callable<Integer> {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;
@@ -27,7 +27,7 @@ public final class TakeOverCommand implements Callable<Integer> {
             paramLabel = "OBJECT",
             description =
                     "An object as `resume --dry-run` lists it, such as 'deployments.apps shop/web'"
-                        + " (default: all).")
+                            + " (default: all).")
     private List<String> objects = new ArrayList<>();
 
     @Override

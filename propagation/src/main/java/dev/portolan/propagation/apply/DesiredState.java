@@ -1,9 +1,9 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

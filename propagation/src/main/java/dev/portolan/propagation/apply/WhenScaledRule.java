@@ -3,7 +3,7 @@ package dev.portolan.propagation.apply;
 import com.google.common.primitives.Longs;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.resource.Document;

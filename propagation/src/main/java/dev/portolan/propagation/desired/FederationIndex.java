@@ -3,11 +3,11 @@ package dev.portolan.propagation.desired;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

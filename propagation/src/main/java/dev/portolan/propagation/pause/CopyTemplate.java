@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.patch.JsonMergePatch;
 import dev.portolan.model.patch.PatchResult;
 import dev.portolan.model.resource.Document;

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.model.control.ControlState;
-import dev.portolan.model.control.ControlState.Leader;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.ControlState.Leader;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;

@@ -3,7 +3,7 @@ package dev.portolan.propagation.pause;
 import com.google.common.base.Ticker;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.ControlState.Blocker;
+import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.resource.Document;
 
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.portolan.propagation.pause;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.WriteAuthority;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -4,9 +4,9 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.model.control.ControlState;
-import dev.portolan.model.control.ControlState.Action;
-import dev.portolan.model.control.ControlState.Change;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.ControlState.Action;
+import dev.portolan.model.cluster.ControlState.Change;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;

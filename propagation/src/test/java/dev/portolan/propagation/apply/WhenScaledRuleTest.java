@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.AdoptionScope;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;

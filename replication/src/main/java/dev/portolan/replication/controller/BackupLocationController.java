@@ -9,7 +9,7 @@ import dev.portolan.controller.Informer;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;

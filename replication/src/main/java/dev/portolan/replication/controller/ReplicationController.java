@@ -6,7 +6,7 @@ import com.google.common.collect.Comparators;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.control.ControlState;
-import dev.portolan.model.control.ControlState.Blocker;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.object.ObjectSkeleton;

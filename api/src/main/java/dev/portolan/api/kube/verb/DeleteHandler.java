@@ -11,7 +11,7 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;

@@ -1,7 +1,7 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.collection.PersistentSortedMap;
-import dev.portolan.model.control.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -2,7 +2,7 @@ package dev.portolan.control.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.control.ControlState;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;

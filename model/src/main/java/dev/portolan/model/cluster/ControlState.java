@@ -1,8 +1,8 @@
-package dev.portolan.model.control;
+package dev.portolan.model.cluster;
 
 import com.google.common.collect.ImmutableSortedMap;
 
-import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -92,7 +92,7 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
         Restored("it was restored from a backup or snapshot"),
         Overtaken(
                 "a member knows a later state, so its disks were rolled back or another control"
-                    + " cluster has taken over");
+                        + " cluster has taken over");
 
         private final String text;
 
