@@ -35,7 +35,7 @@ public record ApiTemplateWriter(ApiHttpHandler.Router api, Supplier<KindRegistry
                         isNew ? "POST" : "PUT",
                         isNew ? path.substring(0, path.lastIndexOf('/')) : path,
                         template.node(),
-                        "portolan-take-over",
+                        FIELD_MANAGER,
                         CALLER);
         var response = (ApiResponse.Buffered) api.handle(request, Optional.empty());
         return response.code() < 300

@@ -16,6 +16,7 @@ import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Cause;
 import dev.portolan.model.cluster.ControlState.Change;
 import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -42,11 +43,14 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs several control clusters of one federation against one member. */
 @Tag("slow")
@@ -205,6 +209,120 @@ class ControlPauseIT {
                                 + " {'namespace': 'shop', 'name': 'db-data'}}");
         return leader.port()
                 .apply(FRA, group.edit(root -> root.set("spec", Json.tree(spec))), new Term(term));
+    }
+
+    @Test
+    void aMissingLeaseAndAnUnconfirmedPrimaryBlockUntilOverruled() {
+        stop(leader);
+        fra.store().write(new Write.Delete(FEDERATION.leaderLease(), Optional.empty()));
+        ApiOnlyMember.put(
+                production,
+                ResourceType.PROTECTED_APPLICATIONS,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'db'}, 'status': {'primary': 'fra', 'epoch': 1},
+                         'spec': {'policyRef': 'p', 'workload': {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db'}}}
+                        """));
+        restore();
+
+        List<Blocker> blockers =
+                List.of(
+                        new Blocker(FRA, Blocker.Reason.NoLease, ""),
+                        new Blocker(FRA, Blocker.Reason.PrimaryUnconfirmed, "shop/db"));
+        await(() ->
+                ControlState.in(production)
+                        .status()
+                        .preview()
+                        .orElseThrow()
+                        .blockers()
+                        .equals(blockers));
+        request(production, ControlState.Spec.RUNNING.withOverrule(List.of(FRA)));
+        await(() -> !ControlState.in(production).isPaused());
+    }
+
+    @Test
+    void aTakeOverKeepsNamespaceLabelsAndNeedsTheNamesOfDoubtfulCopies() {
+        stop(leader);
+        putCopy(ResourceType.NAMESPACES, "v1", "Namespace", "", "shop");
+        putCopy(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", "shop", "web");
+        putCopy(ResourceType.DEPLOYMENTS, "apps/v1", "Deployment", "shop", "divided");
+        ApiOnlyMember.put(
+                production,
+                ResourceType.CONFIG_MAPS,
+                putCopy(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", "shop", "unplaced"));
+        try (var lost = new ApiOnlyMember("lost")) {
+            lost.join(production);
+        }
+        Map<String, Document> written = new ConcurrentHashMap<>();
+        TemplateWriter writer =
+                (key, template) -> {
+                    written.put(key.name(), template);
+                    return Optional.empty();
+                };
+        lifecycle.add(
+                "take-over",
+                ControllerRuntime.start(
+                        new ControllerRuntime.Ports(
+                                production,
+                                Leadership.always(new Term(6_000_000)),
+                                (_, _, _, _) -> {}),
+                        List.of(restore().takeOver(writer))));
+
+        Map<String, String> refusals = takeOver(ControlState.ALL);
+        assertThat(refusals.get("configmaps shop/unplaced")).contains("where it is not placed");
+        assertThat(refusals.get("configmaps shop/web")).contains("an earlier restore");
+        assertThat(refusals.get("deployments.apps shop/divided")).contains("more replicas in lost");
+        ApiOnlyMember.put(
+                production,
+                ResourceType.CONFIG_MAPS,
+                json(
+                        """
+                        {'apiVersion': 'v1', 'kind': 'ConfigMap',
+                         'metadata': {'namespace': 'shop', 'name': 'web', 'uid': 'w', 'managedFields': [{'manager': 'kubectl', 'time': '%s'}]}}
+                        """
+                                .formatted(Instant.now().truncatedTo(ChronoUnit.SECONDS))));
+        assertThat(takeOver(ControlState.ALL).get("configmaps shop/web")).contains("was edited");
+        assertThat(written).isEmpty();
+
+        assertThat(takeOver(refusals.keySet().toArray(String[]::new))).isEmpty();
+        assertThat(written).containsOnlyKeys("shop", "web", "divided", "unplaced");
+        assertThat(written.get("shop").labels()).containsKey("tier");
+    }
+
+    private Document putCopy(
+            ResourceType type, String apiVersion, String kind, String namespace, String name) {
+        Document copy =
+                json(
+                        """
+                        {'apiVersion': '%s', 'kind': '%s', 'metadata': {'namespace': '%s', 'name': '%s', 'labels': {'portolan.dev/federation': 'f', 'tier': 'a'},
+                         'annotations': {'portolan.dev/content': 'c', 'portolan.dev/revision': '999999', 'portolan.dev/term': '7000000', 'portolan.dev/share': '%s'}}}
+                        """
+                                .formatted(
+                                        apiVersion,
+                                        kind,
+                                        namespace,
+                                        name,
+                                        type.equals(ResourceType.DEPLOYMENTS) ? "2" : ""));
+        fra.put(type, copy);
+        return copy;
+    }
+
+    private MembersRuntime restore() {
+        production.write(
+                ControlState.in(production)
+                        .asStale(Cause.Restored, production.revision().value())
+                        .replacing(
+                                production.get(ControlState.KEY, ReadConsistency.LOCAL),
+                                Instant.EPOCH));
+        MembersRuntime restored = start(production, 6_000_000);
+        await(() -> ControlState.in(production).status().preview().isPresent());
+        return restored;
+    }
+
+    private Map<String, String> takeOver(String... names) {
+        request(production, new ControlState.Spec(true, List.of(), List.of(names)));
+        await(() -> ControlState.in(production).spec().takeOver().isEmpty());
+        return ControlState.in(production).status().notTakenOver();
     }
 
     private void assertRefusesWrites(MembersRuntime runtime) {

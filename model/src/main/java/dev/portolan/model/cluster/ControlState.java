@@ -83,8 +83,9 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
 
     /**
      * @param knownRevision the revision above which a copy is newer than this state
+     * @param since the time at which a leader first found the state stale
      */
-    public record Stale(Cause cause, long knownRevision) {}
+    public record Stale(Cause cause, long knownRevision, Optional<Instant> since) {}
 
     /** The reason for a pause. */
     public enum Cause {
@@ -143,7 +144,9 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             OtherLeader,
             LeaseNotExpired,
             Silent,
+            NoLease,
             UnknownApplication,
+            PrimaryUnconfirmed,
             PrimaryNotPlaced
         }
 
@@ -153,6 +156,11 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
                         case OtherLeader -> " sees the live leader of another control cluster";
                         case LeaseNotExpired -> " has a leader's lease that has not expired yet";
                         case Silent -> " does not answer";
+                        case NoLease ->
+                                " has copies but no leader's lease, so another leader may be alive";
+                        case PrimaryUnconfirmed ->
+                                " does not confirm that it is the primary of %s, so its data may be old"
+                                        .formatted(application);
                         case UnknownApplication ->
                                 " is the primary of %s; apply that ProtectedApplication again"
                                         .formatted(application);
@@ -212,7 +220,10 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
      */
     public ControlState asStale(Cause cause, long knownRevision) {
         var stale =
-                new Stale(cause, status.stale().map(Stale::knownRevision).orElse(knownRevision));
+                new Stale(
+                        cause,
+                        status.stale().map(Stale::knownRevision).orElse(knownRevision),
+                        status.stale().flatMap(Stale::since));
         return new ControlState(
                 Spec.RUNNING.withPaused(true),
                 status.withStale(Optional.of(stale)).withPreview(Optional.empty()));

@@ -11,6 +11,8 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface TemplateWriter {
+    String FIELD_MANAGER = "portolan-take-over";
+
     /**
      * Replaces an object, or creates it if it has no UID. Blocks, and returns the message of a
      * refusal.

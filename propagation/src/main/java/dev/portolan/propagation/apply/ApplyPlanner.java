@@ -333,14 +333,14 @@ final class ApplyPlanner {
                     keepLastCopy(desired, replicas, PodLimits.UNRESERVED)
                             .holding(DependencyHold.OVERRIDE_FAILS));
         }
-        if (changesRevokedCopy(desired)) {
+        Optional<String> frozen = reasonToKeepContent(desired);
+        if (frozen.isPresent()) {
             return Optional.of(
-                    keepLastCopy(desired, replicas, SuspensionRule.REVOKED)
+                    keepLastCopy(desired, replicas, frozen.get())
                             .reporting(
                                     Optional.of(
                                             new ControlFinding(
-                                                    ControlFinding.Kind.Suspended,
-                                                    SuspensionRule.REVOKED))));
+                                                    ControlFinding.Kind.Suspended, frozen.get()))));
         }
         if (newest.filter(PodLimits::awaitsScaleUp).isPresent()
                 && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent()) {
@@ -356,15 +356,20 @@ final class ApplyPlanner {
      * Fencing and the scale-downs of a copy that moves away pass the {@link SuspensionRule}, so
      * they must not carry new content.
      */
-    private boolean changesRevokedCopy(DesiredObject desired) {
-
+    private Optional<String> reasonToKeepContent(DesiredObject desired) {
+        // The preview of a resume suspends no member for the pause.
+        boolean isPaused =
+                desired.isProtected()
+                        && context.controls().suspendedMembers().contains(context.member())
+                        && context.desiredState().control().isPaused();
         boolean isRevoked =
                 context.isPlacedHere(key)
                         ? desired.isProtected()
                                 && context.controls().isRevoked(key, context.member())
                         : desired.isWorkload()
                                 && context.controls().isForbidden(key, context.member());
-        return isRevoked && live.filter(copy -> !isMadeFrom(desired, copy)).isPresent();
+        return live.filter(copy -> (isRevoked || isPaused) && !isMadeFrom(desired, copy))
+                .map(_ -> isRevoked ? SuspensionRule.REVOKED : SuspensionRule.PAUSED);
     }
 
     private CopyPlan keepLastCopy(DesiredObject desired, int replicas, String reason) {

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * new copy of the workload or its configuration. Pure.
  */
 final class SuspensionRule {
+    static final String PAUSED = "waits while the control cluster is paused";
     static final String REVOKED = "waits while its policy's author lacks the verb \"place\" here";
 
     /** The types that a suspended copy may still use although its template no longer names them. */
@@ -164,7 +165,7 @@ final class SuspensionRule {
         return controls.suspendedMembers().contains(context.member())
                 ? Optional.of(
                         context.desiredState().control().isPaused()
-                                ? "waits while the control cluster is paused"
+                                ? PAUSED
                                 : "waits while the member is suspended")
                 : Optional.empty();
     }

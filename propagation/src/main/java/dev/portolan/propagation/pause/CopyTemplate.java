@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.patch.JsonMergePatch;
 import dev.portolan.model.patch.PatchResult;
 import dev.portolan.model.resource.Document;
@@ -31,6 +33,9 @@ import java.util.TreeMap;
 
 /** Turns a member's copy back into a template. Pure. */
 public final class CopyTemplate {
+    private static final Set<ResourceType> LIMIT_TYPES =
+            Set.of(new ResourceType("", "resourcequotas"), new ResourceType("", "limitranges"));
+
     private CopyTemplate() {}
 
     /** Returns true if a copy was made from a revision that a stale state lacks. */
@@ -41,6 +46,40 @@ public final class CopyTemplate {
                         ManagedMetadata.revision(copy)
                                 .filter(revision -> revision.value() > stale.knownRevision()))
                 .isPresent();
+    }
+
+    /** Returns the reason why a template may be newer than a copy with a later revision. */
+    static Optional<String> reasonToKeep(Document template, Document copy, ControlState control) {
+        ControlState.Stale stale = control.status().stale().orElse(null);
+        if (stale == null) {
+            return Optional.of("has been created meanwhile");
+        }
+        // The revision is of no use here, because a change of the status raises it.
+        boolean isEdited =
+                template.items("metadata", "managedFields").stream()
+                        .filter(entry ->
+                                entry.has("time")
+                                        && !entry.path("subresource").asText().equals("status")
+                                        && !entry.path("manager")
+                                                .asText()
+                                                .equals(TemplateWriter.FIELD_MANAGER))
+                        .map(entry -> entry.path("time").asText())
+                        .anyMatch(time ->
+                                stale.since()
+                                        .filter(since -> time.compareTo(since.toString()) >= 0)
+                                        .isPresent());
+        if (isEdited) {
+            return Optional.of("was edited during the pause");
+        }
+        long knownTerm =
+                control.status().leaders().stream()
+                        .mapToLong(ControlState.Leader::term)
+                        .reduce(control.status().resumeTerm(), Math::max);
+        return ManagedMetadata.term(copy)
+                .filter(term ->
+                        stale.cause() == ControlState.Cause.Restored
+                                && term.value() - knownTerm > ResumeReconciler.TERM_LEAD / 2)
+                .map(_ -> "may have been rolled back by an earlier restore");
     }
 
     /**
@@ -55,6 +94,7 @@ public final class CopyTemplate {
         boolean actsHere =
                 key.namespace().isNone()
                         || !PlaceableObjects.canBePlaced(key)
+                        || LIMIT_TYPES.contains(key.type())
                         || key.type().group().equals(ResourceType.ROLES.group());
         return Optional.of(
                         "could grant rights or act beyond its namespace; apply its manifest again")
@@ -81,7 +121,7 @@ public final class CopyTemplate {
         ObjectNode release = Json.object(copy.apiVersion(), copy.kind());
         release.withObject("/metadata")
                 .put("name", copy.name())
-                .put("namespace", copy.namespace().name());
+                .put("namespace", Strings.emptyToNull(copy.namespace().name()));
         ManagedMetadata.putRemoval(copy, release);
         if (!(JsonMergePatch.apply(owned(copy.mutableCopy(), fields), release)
                 instanceof PatchResult.Patched(ObjectNode root))) {

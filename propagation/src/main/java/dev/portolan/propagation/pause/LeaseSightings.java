@@ -47,11 +47,14 @@ public final class LeaseSightings {
         byMember.remove(member);
     }
 
-    /** Returns empty if the member answers, and has no live leader. */
+    /** Returns empty if the member answers, and its lease has expired. */
     Optional<Blocker.Reason> objectionOf(ClusterName member) {
         Sighting seen = byMember.get(member);
         if (seen == null || ticker.read() - seen.lastNanos() > maxAge.toNanos()) {
             return Optional.of(Blocker.Reason.Silent);
+        }
+        if (seen.lease().isEmpty()) {
+            return Optional.of(Blocker.Reason.NoLease);
         }
         return seen.lease()
                 .filter(lease -> seen.lastNanos() - seen.firstNanos() < lease.duration().toNanos())

@@ -2,6 +2,8 @@ package dev.portolan.propagation.pause;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -14,6 +16,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -27,6 +30,8 @@ import dev.portolan.propagation.observe.LeaderContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +51,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
      * The lead over the highest known term. It covers elections that only an overruled member has
      * seen.
      */
-    private static final long TERM_LEAD = 1L << 20;
+    static final long TERM_LEAD = 1L << 20;
 
     /** A term that is further ahead is forged, and could exhaust the range. */
     private static final long MAX_TERM_GAP = 1L << 40;
@@ -112,6 +117,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         ControlState shown =
                 control.withStatus(
                         control.status()
+                                .withStale(control.status().stale().map(this::dated))
                                 .withPreview(
                                         control.cause()
                                                 .map(_ ->
@@ -140,6 +146,12 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                                                 leader.options().heartbeatTimeout().multipliedBy(3))
                                 > 0;
         return isRefused ? shown.withSpec(ControlState.Spec.RUNNING.withPaused(true)) : shown;
+    }
+
+    private ControlState.Stale dated(ControlState.Stale stale) {
+        Instant now = leader.clock().instant().truncatedTo(ChronoUnit.SECONDS);
+        return new ControlState.Stale(
+                stale.cause(), stale.knownRevision(), Optional.of(stale.since().orElse(now)));
     }
 
     private ControlState resumed(ControlState control) {
@@ -177,13 +189,17 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                                     && (member.cluster().lacksApi(VolumeGroup.API)
                                             || members.cached(name, ResourceType.VOLUME_GROUPS)
                                                     .isPresent());
+                    // A member that has joined during the pause has no lease yet.
+                    boolean hasCopies = !leader.views().view(name).managedObjects().isEmpty();
                     sightings
                             .objectionOf(name)
+                            .filter(reason -> hasCopies || reason != Blocker.Reason.NoLease)
                             .or(() -> Optional.of(Blocker.Reason.Silent).filter(_ -> !isListed))
                             .ifPresent(reason -> blockers.add(new Blocker(name, reason, "")));
                 });
-        for (ReportedPrimary primary :
-                ReportedPrimary.in(members, snapshot.members().keySet(), Namespace.NONE)) {
+        List<ReportedPrimary> primaries =
+                ReportedPrimary.in(members, snapshot.members().keySet(), Namespace.NONE);
+        for (ReportedPrimary primary : primaries) {
             ResourceKey application = primary.application();
             objectionOf(primary, snapshot)
                     .ifPresent(reason ->
@@ -193,7 +209,36 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                                             reason,
                                             application.namespace() + "/" + application.name())));
         }
+        blockers.addAll(unconfirmedPrimaries(primaries, snapshot));
         return blockers.stream().distinct().toList();
+    }
+
+    /** The lost state may have moved an application, and then deleted it or used a new member. */
+    private static List<Blocker> unconfirmedPrimaries(
+            List<ReportedPrimary> primaries, FederationSnapshot snapshot) {
+        Multimap<ResourceKey, ReportedPrimary> reported =
+                Multimaps.index(primaries, ReportedPrimary::application);
+        List<Blocker> blockers = new ArrayList<>();
+        for (ResourceKey key :
+                ResourceRanges.ofType(
+                        snapshot.objects().keySet(), ResourceType.PROTECTED_APPLICATIONS)) {
+            ProtectedApplication application =
+                    ProtectedApplication.read(snapshot.objects().find(key).orElseThrow().content());
+            List<ClusterName> confirmed =
+                    reported.get(key).stream().map(ReportedPrimary::member).toList();
+            application
+                    .status()
+                    .primary()
+                    .filter(snapshot.members()::containsKey)
+                    .filter(member -> !confirmed.contains(member))
+                    .map(member ->
+                            new Blocker(
+                                    member,
+                                    Blocker.Reason.PrimaryUnconfirmed,
+                                    application.qualifiedName()))
+                    .ifPresent(blockers::add);
+        }
+        return blockers;
     }
 
     /** A resume must not move a running primary's workload to where the backup had it. */

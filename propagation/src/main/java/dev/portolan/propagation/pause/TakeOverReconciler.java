@@ -2,6 +2,7 @@ package dev.portolan.propagation.pause;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.controller.ReconcileResult;
@@ -9,6 +10,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.Removal;
@@ -29,15 +31,18 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +56,8 @@ import java.util.stream.Stream;
  */
 public record TakeOverReconciler(LeaderContext leader, MemberPort members, TemplateWriter writer)
         implements Reconciler<ResourceKey> {
+    private static final String NAME_IT = "; name it to take it over anyway";
+
     @Override
     public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
@@ -77,7 +84,8 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                 snapshot.members().keySet().stream().map(leader.views()::view).toList();
         // A count of replicas needs the copies of all members that answer.
         if (views.stream()
-                .anyMatch(view -> !view.observed() && view.health().ready().orElse(true))) {
+                .anyMatch(
+                        view -> !isListed(view, snapshot) && view.health().ready().orElse(true))) {
             return ReconcileResult.after(leader.options().probeInterval());
         }
         Set<String> names = Set.copyOf(requested);
@@ -93,7 +101,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                         .toList()) {
             if (names.contains(ControlState.ALL) || names.contains(key.toString())) {
                 refusals.remove(key.toString());
-                takeOver(key, views, snapshot)
+                takeOver(key, names.contains(key.toString()), views, snapshot)
                         .filter(_ -> refusals.size() < ResumePreview.MAX_LISTED)
                         .ifPresent(reason ->
                                 refusals.put(key.toString(), MessageText.abbreviate(reason)));
@@ -111,9 +119,22 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         return ReconcileResult.write(List.of(done.replacing(stored, leader.clock().instant())));
     }
 
+    /** A member counts as observed before the lists of these types have arrived. */
+    private static boolean isListed(MemberView view, FederationSnapshot snapshot) {
+        Set<ResourceType> answered =
+                Sets.union(view.facts().syncedTypes(), view.facts().unwatchableTypes().keySet());
+        return answered.containsAll(snapshot.intents().types())
+                && answered.containsAll(
+                        List.of(
+                                ResourceType.CONFIG_MAPS,
+                                ResourceType.SECRETS,
+                                ResourceType.SERVICE_ACCOUNTS,
+                                ResourceType.VOLUME_CLAIMS));
+    }
+
     /** Returns the reason if an object should be taken over, and cannot be. */
     private Optional<String> takeOver(
-            ResourceKey key, List<MemberView> views, FederationSnapshot snapshot) {
+            ResourceKey key, boolean isNamed, List<MemberView> views, FederationSnapshot snapshot) {
         Map<ClusterName, Document> copies = new TreeMap<>();
         views.forEach(view ->
                 Optional.ofNullable(view.managedObjects().get(key))
@@ -126,6 +147,22 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                         copy -> isNew || CopyTemplate.isNewer(copy, snapshot.intents().control()));
         if (newer.isEmpty() || ManagedMetadata.isShared(key)) {
             return Optional.empty();
+        }
+        if (!isNew && !isNamed) {
+            Set<ClusterName> placed = snapshot.intents().membersOf(key);
+            boolean countsReplicas = !Collections.disjoint(newer.keySet(), placed);
+            for (ClusterName member : Sets.difference(copies.keySet(), placed)) {
+                Document copy = Objects.requireNonNull(copies.get(member));
+                if ((newer.containsKey(member) && !matchesTemplate(key, copy, member, snapshot))
+                        || (countsReplicas && ManagedMetadata.share(copy).orElse(0) > 0)) {
+                    return Optional.of(
+                            "has a copy in " + member + ", where it is not placed" + NAME_IT);
+                }
+            }
+            copies.keySet().retainAll(placed);
+            if (!countsReplicas) {
+                return Optional.empty();
+            }
         }
         Optional<ClusterName> source =
                 Maps.filterValues(
@@ -146,10 +183,22 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         }
         try {
             return CopyTemplate.reasonToRefuse(key)
-                    .or(() -> write(key, source.get(), copies.values(), snapshot));
+                    .or(() -> write(key, isNamed, source.get(), copies.values(), snapshot));
         } catch (MemberException | DocumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    private boolean matchesTemplate(
+            ResourceKey key, Document copy, ClusterName member, FederationSnapshot snapshot) {
+        MemberCluster cluster = snapshot.members().find(member).orElseThrow().cluster();
+        int share = ManagedMetadata.share(copy).orElse(0);
+        return snapshot.desired(key)
+                .filter(desired -> !desired.overrides().hasRules() && share == desired.asked())
+                .map(desired ->
+                        new ManifestCache(leader.federation()).render(desired, cluster, share))
+                .filter(manifest -> ManagedMetadata.isWrittenFrom(copy, manifest))
+                .isPresent();
     }
 
     /**
@@ -166,6 +215,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
 
     private Optional<String> write(
             ResourceKey key,
+            boolean isNamed,
             ClusterName source,
             Collection<Document> copies,
             FederationSnapshot snapshot) {
@@ -195,6 +245,22 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                     "runs in several members, so its replica count depends on its policy; apply"
                             + " that first");
         }
+        boolean mayLackShares = shares.getCount() > 0 && isDivided(content, snapshot).orElse(true);
+        Optional<String> doubt =
+                snapshot.members().keySet().stream()
+                        .filter(member -> mayLackShares && !leader.views().view(member).observed())
+                        .findFirst()
+                        .map(member ->
+                                "may have more replicas in " + member + ", which does not answer")
+                        .or(() ->
+                                old.flatMap(stored ->
+                                        CopyTemplate.reasonToKeep(
+                                                stored.content(),
+                                                live.get(),
+                                                snapshot.intents().control())));
+        if (!isNamed && doubt.isPresent()) {
+            return Optional.of(doubt.get() + NAME_IT);
+        }
         Document template =
                 content.edit(root -> {
                     old.ifPresent(stored ->
@@ -221,10 +287,20 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         Optional<String> refusal =
                 find(namespace).isPresent()
                         ? Optional.empty()
-                        : writer.write(
-                                namespace,
-                                Document.wrap(ObjectSkeleton.of("v1", "Namespace", namespace)));
+                        : writer.write(namespace, namespaceTemplate(namespace, source, snapshot));
         return refusal.or(() -> writer.write(key, template));
+    }
+
+    /** A bare template would remove the labels of the copies, such as those of Pod Security. */
+    private Document namespaceTemplate(
+            ResourceKey key, ClusterName source, FederationSnapshot snapshot) {
+        MemberCluster cluster = snapshot.members().find(source).orElseThrow().cluster();
+        return members.get(source, key)
+                .filter(copy ->
+                        copy.name().equals(key.name())
+                                && ManagedMetadata.isManagedBy(copy, leader.federation()))
+                .map(copy -> CopyTemplate.of(copy, cluster, Optional.empty()))
+                .orElseGet(() -> Document.wrap(ObjectSkeleton.of("v1", "Namespace", key)));
     }
 
     /** Returns whether a template's policy divides its replicas; empty if it has none. */

@@ -330,6 +330,35 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aPauseStopsAProtectedWorkloadWithoutItsPendingEdits() {
+        protectedWorkloads.add(WEB);
+        settle();
+        put(
+                ResourceType.MEMBER_CLUSTERS,
+                json("{'metadata': {'name': 'fra'}, 'spec': {'endpoint': 'https://a'}}"));
+        put(
+                ResourceType.CONTROL_STATES,
+                json("{'metadata': {'name': 'federation'}, 'spec': {'paused': true}}"));
+        put(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 1)
+                        .edit(root ->
+                                root.withObject("/spec/template/spec").put("hostname", "new")));
+        assertThat(writes()).isEmpty();
+
+        Document placement = objects.get(key(ResourceType.PLACEMENTS, "web-deployment")).content();
+        put(
+                ResourceType.PLACEMENTS,
+                placement.edit(root -> {
+                    root.withObject("/spec").put("replicas", 0);
+                    root.withObject("/spec/clusters/0").put("replicas", 0);
+                }));
+        settle();
+        assertThat(liveObjects.get(WEB).at("spec", "replicas").asInt()).isZero();
+        assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
+    }
+
+    @Test
     void fencingAndFailoverIgnoreEverySuspension() {
         put(ResourceType.STATEFUL_SETS, statefulSet("db"));
         placement("StatefulSet", "db", FRA);

@@ -48,6 +48,7 @@ class CopyTemplateTest {
                         List.of(
                                 new ResourceKey(ResourceType.ROLE_BINDINGS, shop, "a"),
                                 new ResourceKey(ResourceType.JOBS, shop, "a"),
+                                new ResourceKey(new ResourceType("", "resourcequotas"), shop, "a"),
                                 new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "a"),
                                 ResourceKey.of(ResourceType.MUTATING_WEBHOOKS, "a")))
                 .allMatch(key -> CopyTemplate.reasonToRefuse(key).isPresent());

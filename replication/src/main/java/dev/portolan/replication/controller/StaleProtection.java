@@ -107,14 +107,7 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
     private Optional<String> vote(ReportedPrimary primary, ControlState control) {
         if (control.status()
                 .preview()
-                .filter(preview ->
-                        preview.blockers().stream()
-                                .map(Blocker::reason)
-                                .noneMatch(
-                                        Set.of(
-                                                        Blocker.Reason.OtherLeader,
-                                                        Blocker.Reason.LeaseNotExpired)
-                                                ::contains))
+                .filter(preview -> !mayHaveLeader(primary.member(), preview.blockers()))
                 .isEmpty()) {
             return Optional.of("another control cluster may be alive");
         }
@@ -170,6 +163,19 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
         object.set("spec", Json.tree(spec.withRenewed(status.lease().request())));
         ports.members().apply(primary.member(), Document.wrap(object), term);
         return Optional.empty();
+    }
+
+    /** Members can forge their leases, so the others count only if the primary's is unknown. */
+    private static boolean mayHaveLeader(ClusterName primary, List<Blocker> blockers) {
+        boolean isUnknown =
+                blockers.contains(new Blocker(primary, Blocker.Reason.Silent, ""))
+                        || blockers.contains(new Blocker(primary, Blocker.Reason.NoLease, ""));
+        return blockers.stream()
+                .filter(blocker -> isUnknown || blocker.member().equals(primary))
+                .map(Blocker::reason)
+                .anyMatch(
+                        Set.of(Blocker.Reason.OtherLeader, Blocker.Reason.LeaseNotExpired)
+                                ::contains);
     }
 
     private ProtectedApplication.Status statusOf(

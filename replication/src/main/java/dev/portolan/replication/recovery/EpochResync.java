@@ -64,7 +64,26 @@ final class EpochResync {
         }
         return highestSeen.compareTo(grant.epoch()) > 0
                 ? Optional.of(keepPrimary(state, highestSeen))
-                : Optional.empty();
+                : yieldFirstGrant(state);
+    }
+
+    /**
+     * Returns the group to the member that a lost state has granted the same epoch. The next epoch
+     * makes that member's lease one that must end before any promotion.
+     */
+    private static Optional<GroupDecision> yieldFirstGrant(GroupState state) {
+        Grant grant = state.grant();
+        return state.group().volumeGroups().values().stream()
+                .map(VolumeGroup::spec)
+                .filter(spec ->
+                        grant.cause() instanceof GrantCause.First
+                                && spec.epoch().equals(grant.epoch()))
+                .flatMap(spec -> spec.primary().stream())
+                .filter(primary -> !primary.equals(grant.primary()))
+                .min(Comparator.naturalOrder())
+                .map(primary ->
+                        raiseEpochTo(
+                                state, grant.epoch().next(), primary, state.newestGeneration()));
     }
 
     private static Optional<ClusterName> firstUnreachableMember(GroupState state) {

@@ -100,7 +100,18 @@ final class StaleProtectionTest {
     @Test
     void doesNotVoteBesideAnotherLeader() {
         assertWaits(
-                run(new Blocker(FRA, Blocker.Reason.OtherLeader, "")), "another control cluster");
+                run(new Blocker(AMS, Blocker.Reason.OtherLeader, "")), "another control cluster");
+    }
+
+    @Test
+    void anotherMembersLeaseCountsOnlyIfThePrimaryHasNone() {
+        var other = new Blocker(FRA, Blocker.Reason.OtherLeader, "");
+        assertWaits(
+                run(other, new Blocker(AMS, Blocker.Reason.NoLease, "")),
+                "another control cluster");
+
+        run(other);
+        assertThat(ams.find(GROUP).orElseThrow().spec().renewed()).isEqualTo(REQUEST);
     }
 
     @Test

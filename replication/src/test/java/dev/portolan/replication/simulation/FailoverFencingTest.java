@@ -58,6 +58,7 @@ class FailoverFencingTest {
     private Grant grant =
             new Grant(FencingFixture.GROUP, FIRST, A, Generation.NONE, new GrantCause.First());
     private VolumeLease lease = lease(true, B);
+    private boolean hasLease = true;
     private VolumeGroup.Spec specOfB =
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
     private VolumeGroup.Spec specOfA =
@@ -216,6 +217,23 @@ class FailoverFencingTest {
     }
 
     @Test
+    void aFirstGrantYieldsToThePrimaryThatALostStateGaveTheSameEpoch() {
+        grant = new Grant(FencingFixture.GROUP, FIRST, B, Generation.NONE, new GrantCause.First());
+        status = ProtectedApplication.Status.EMPTY;
+        hasLease = false;
+        specOfB = specOfB.withPrimary(Optional.of(A));
+
+        reconcileAt(0, 1, 2, 600);
+        assertThat(specOfB.role()).isEqualTo(Role.Secondary);
+        assertThat(grant.primary()).isEqualTo(A);
+
+        statusOfB = statusOfB.withEpochSeen(SECOND);
+        members.remove(A);
+        reconcileAt(601, 602, 1200);
+        assertUnverified("the record of its lease was lost");
+    }
+
+    @Test
     void leaseSurvivesItsEncoding() {
         assertThat(VolumeLease.read(lease.toDocument())).isEqualTo(lease);
     }
@@ -251,7 +269,8 @@ class FailoverFencingTest {
                             FencingFixture.GROUP,
                             FencingFixture.CLAIMS,
                             Optional.of(grant),
-                            Optional.of(new ObservedLease(lease, new Revision(1))),
+                            Optional.of(new ObservedLease(lease, new Revision(1)))
+                                    .filter(_ -> hasLease),
                             reports.keySet(),
                             reports);
             ReplicationReconciler.Result result =
@@ -283,6 +302,7 @@ class FailoverFencingTest {
                             raise.cause());
         } else if (effect instanceof ReplicationEffect.UpdateLease update) {
             lease = update.lease();
+            hasLease = true;
         } else if (effect instanceof ReplicationEffect.ApplySpec apply
                 && apply.member().equals(B)) {
             specOfB = apply.spec();

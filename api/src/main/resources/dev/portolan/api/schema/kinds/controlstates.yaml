@@ -46,6 +46,7 @@ spec:
                   properties:
                     cause: {type: string, enum: [Requested, Restored, Overtaken], description: The reason for the pause.}
                     knownRevision: {type: integer, format: int64, description: The revision above which a copy is newer than this state.}
+                    since: {type: string, format: date-time, description: The time at which a leader first found the state stale.}
                 preview:
                   type: object
                   description: The effects of a resume. Present during a pause.
@@ -58,7 +59,7 @@ spec:
                         required: [member, reason]
                         properties:
                           member: {type: string, description: The member cluster.}
-                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, UnknownApplication, PrimaryNotPlaced], description: The kind of blocker.}
+                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, UnknownApplication, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
                           application: {type: string, description: The ProtectedApplication that it concerns.}
                     changes:
                       type: array
