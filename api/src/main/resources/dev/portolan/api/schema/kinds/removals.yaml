@@ -34,7 +34,7 @@ spec:
                   description: Present if the template was deleted, which is a cause in every member.
                   required: [revision]
                   properties:
-                    revision: {type: integer, format: int64, description: The revision at which the deletion was recorded.}
+                    revision: {type: string, description: The revision at which the deletion was recorded.}
                     withClaims: {type: boolean, description: "Whether it was a StatefulSet with whenDeleted: Delete."}
                 members:
                   type: object
