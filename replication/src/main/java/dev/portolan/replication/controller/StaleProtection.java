@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -25,6 +26,7 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReportedPrimary;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -72,6 +74,7 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
         if (!control.isStale()) {
             return ReconcileResult.DONE;
         }
+        failPendingOperations(key);
         List<ReportedPrimary> primaries =
                 primariesIn(key.namespace())
                         .filter(primary -> primary.application().equals(key))
@@ -176,6 +179,36 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                 .anyMatch(
                         Set.of(Blocker.Reason.OtherLeader, Blocker.Reason.LeaseNotExpired)
                                 ::contains);
+    }
+
+    /**
+     * The lost state may have run them. A second Restore would discard the writes since the first.
+     */
+    private void failPendingOperations(ResourceKey application) {
+        for (StoredObject stored :
+                ports.store()
+                        .list(
+                                ResourceType.RECOVERY_OPERATIONS,
+                                application.namespace(),
+                                ReadConsistency.LOCAL)
+                        .items()) {
+            ObjectFields.tryRead(stored.content(), RecoveryOperation::read)
+                    .filter(operation ->
+                            operation.applicationKey().equals(application)
+                                    && operation.status().phase()
+                                            == RecoveryOperation.Phase.Pending)
+                    .map(operation ->
+                            operation
+                                    .status()
+                                    .failed(
+                                            "ControlRestored",
+                                            "the control cluster's state was rolled back, so this"
+                                                + " may have run already; request it again if you"
+                                                + " still want it",
+                                            ports.clock().instant()))
+                    .ifPresent(status ->
+                            ports.update(stored, root -> root.set("status", Json.tree(status))));
+        }
     }
 
     private ProtectedApplication.Status statusOf(

@@ -17,6 +17,9 @@ import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
@@ -95,6 +98,26 @@ final class StaleProtectionTest {
         assertThat(status.primary()).contains(AMS);
         assertThat(status.failbackSuspended()).contains(FRA);
         assertThat(ams.find(GROUP).orElseThrow().spec().renewed()).isEqualTo(REQUEST);
+    }
+
+    @Test
+    void failsAnOperationThatWasPendingInTheBackup() {
+        var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, GROUP.namespace(), "old");
+        store.put(
+                key,
+                Document.parse(
+                        """
+                        {"metadata": {"namespace": "shop", "name": "old"}, "spec": {"application": "orders", "type": "Failover", "acceptDataLoss": true}}
+                        """));
+
+        run();
+
+        assertThat(
+                        store.get(key, ReadConsistency.LOCAL)
+                                .orElseThrow()
+                                .content()
+                                .text("status", "phase"))
+                .isEqualTo("Failed");
     }
 
     @Test
