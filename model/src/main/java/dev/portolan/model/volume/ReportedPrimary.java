@@ -57,6 +57,11 @@ public record ReportedPrimary(ClusterName member, VolumeGroup group) {
         return group.spec().role() == VolumeGroup.Role.Primary;
     }
 
+    /** Returns true if its agent has learned of a later epoch, as from a witness. */
+    public boolean isSuperseded() {
+        return group.status().epochSeen().compareTo(group.spec().epoch()) > 0;
+    }
+
     public GroupName name() {
         return GroupName.parse(group.spec().group());
     }

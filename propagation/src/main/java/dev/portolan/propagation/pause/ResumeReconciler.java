@@ -249,6 +249,10 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
             return Optional.of(Blocker.Reason.UnknownApplication);
         }
         ProtectedApplication application = ProtectedApplication.read(stored.get().content());
+        // A resume would return to its old data, and report no loss.
+        if (primary.isSuperseded()) {
+            return Optional.of(Blocker.Reason.PrimaryUnconfirmed);
+        }
         Set<ClusterName> placed = snapshot.intents().membersOf(application.workloadKey());
         boolean agrees =
                 !primary.isNewsTo(application.status())
