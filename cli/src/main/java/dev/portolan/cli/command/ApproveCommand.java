@@ -55,7 +55,12 @@ public final class ApproveCommand implements Callable<Integer> {
                             placement.status().hold().flatMap(PlacementHold::removal).orElseThrow();
                     ResourceKey policy = PlacementPolicy.keyOf(removal.policy()).orElseThrow();
                     if (scope.isNone() || scope.equals(policy.namespace())) {
-                        removals.put(placement.workload().toString(), removal);
+                        removals.put(
+                                placement.workload()
+                                        + (placement.namespace().isNone()
+                                                ? ""
+                                                : " in " + placement.namespace()),
+                                removal);
                         approvals.merge(
                                 policy,
                                 removal.revision(),

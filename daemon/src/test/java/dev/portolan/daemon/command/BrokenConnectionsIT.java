@@ -98,6 +98,11 @@ class BrokenConnectionsIT {
             nodes transfer        |                                  | WRITES
             place                 | -f DIR/manifest                  | WRITES
             rebalance             |                                  | WRITES
+            pause                 |                                  | WRITES
+            resume                |                                  | WRITES
+            take-over             |                                  | WRITES
+            approve               |                                  | WRITES_LATER
+            strays                |                                  | WRITES_LATER
             """
                     .lines()
                     .map(line -> line.split(" *\\| *", -1))
