@@ -135,9 +135,14 @@ final class TraceHandoff {
     private void scanHistory() {
         FederationState state = states.get();
         List<WatchEvent> events =
-                state.changesAfter(scanned)
+                state
+                        .changesAfter(scanned)
                         .or(() -> state.changesAfter(state.compactedRevision()))
-                        .orElse(List.of());
+                        .orElse(List.of())
+                        .stream()
+                        // The record of a deletion comes between the context and the object.
+                        .filter(event -> !event.object().key().type().equals(ResourceType.REMOVALS))
+                        .toList();
         scanned = state.revision();
         for (int i = 1; i < events.size(); i++) {
             StoredObject previous = events.get(i - 1).object();

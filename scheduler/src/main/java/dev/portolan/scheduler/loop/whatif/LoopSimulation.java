@@ -156,7 +156,7 @@ public final class LoopSimulation {
         return switch (effect) {
             case SchedulingEffect.Commit commit -> {
                 var applied = state.dryRun(commit.commit());
-                commitCount += applied.events().size();
+                commitCount += applied.events().isEmpty() ? 0 : 1;
                 yield inputs(
                         advanceTo(applied),
                         new SchedulingInput.CommitCompleted(commit, applied.outcome()));
