@@ -1,0 +1,239 @@
+package dev.portolan.chaos.federation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.controller.ControllerFailures;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.StrayCopy;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The end of every story: the faults end, the operator repairs the manifests, and the federation
+ * must then do what they say.
+ */
+final class Convergence {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(12);
+
+    /** The time for which a state must last, which exceeds the delays of deletions. */
+    private static final Duration STABLE_TIME = Duration.ofSeconds(40);
+
+    private final VirtualFederation federation;
+    private final Operator operator;
+
+    Convergence(VirtualFederation federation) {
+        this.federation = federation;
+        operator = federation.operator;
+    }
+
+    void check(List<Act> story) {
+        while (!federation.isFaultFree()) {
+            federation.advance(POLL_INTERVAL);
+        }
+        for (Act act : story) {
+            if (act instanceof Act.Create(Document object)) {
+                operator.delete(Manifests.keyOf(object));
+            }
+        }
+        Manifests.MEMBERS.forEach(member -> federation.play(new Act.Apply(member)));
+        List<String> wanted =
+                Manifests.APPLICATIONS.stream()
+                        .filter(application ->
+                                operator.get(Manifests.workload(application)).isPresent())
+                        .toList();
+        wanted.forEach(application -> federation.play(new Act.Apply(application)));
+        await();
+    }
+
+    private void await() {
+        Instant deadline = federation.clock.instant().plus(TIMEOUT);
+        for (Duration stable = Duration.ZERO; stable.compareTo(STABLE_TIME) < 0; ) {
+            federation.play(new Act.Resume());
+            overruleUnconfirmedPrimaries();
+            federation.advance(POLL_INTERVAL);
+            adoptKeptCopies();
+            List<String> problems = problems();
+            if (!problems.isEmpty() && federation.intent.hasLostState()) {
+                deleteSurplusStrays();
+            }
+            stable = problems.isEmpty() ? stable.plus(POLL_INTERVAL) : Duration.ZERO;
+            if (!problems.isEmpty() && federation.clock.instant().isAfter(deadline)) {
+                throw new Violation(Violation.Invariant.CONVERGES, String.join("; ", problems));
+            }
+        }
+    }
+
+    /** Follows the guide after a refused resume: all members answer, so a move was under way. */
+    private void overruleUnconfirmedPrimaries() {
+        ControlState control = federation.leader().control();
+        if (control.isStale() && control.spec().paused()) {
+            operator.request(
+                    "overrule",
+                    control.status().preview().stream()
+                            .flatMap(preview -> preview.blockers().stream())
+                            .filter(blocker ->
+                                    blocker.reason()
+                                            == ControlState.Blocker.Reason.PrimaryUnconfirmed)
+                            .map(ControlState.Blocker::member)
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    /** Follows the event's advice for the copies that {@code onDelete: Keep} has released. */
+    private void adoptKeptCopies() {
+        for (VirtualMember member : federation.members) {
+            Manifests.keys()
+                    .filter(key -> operator.get(key).isPresent())
+                    .flatMap(key -> member.get(key).stream())
+                    .filter(copy -> !isManaged(copy))
+                    .forEach(copy -> {
+                        if (!copy.content()
+                                .annotations()
+                                .containsKey(WorkloadAdoption.ANNOTATION)) {
+                            member.update(
+                                    copy,
+                                    root ->
+                                            root.withObject("/metadata/annotations")
+                                                    .put(WorkloadAdoption.ANNOTATION, "true"));
+                            federation.intent.allow(copy.key().name(), UserIntent.Consent.STOP);
+                        }
+                    });
+        }
+    }
+
+    private static boolean isManaged(StoredObject copy) {
+        return copy.content().labels().containsKey(ManagedMetadata.FEDERATION);
+    }
+
+    private void deleteSurplusStrays() {
+        for (VirtualMember member : federation.members) {
+            straysIn(member).stream()
+                    .filter(stray ->
+                            Manifests.WORKLOAD_TYPES.contains(stray.key().type())
+                                    && operator.get(stray.key()).isPresent())
+                    .forEach(stray -> operator.deleteStray(member.name, stray));
+        }
+    }
+
+    private List<TemplateRef> straysIn(VirtualMember member) {
+        return operator.get(MemberCluster.key(member.name))
+                .map(found ->
+                        MemberCluster.read(found).status().strays().stream()
+                                .map(StrayCopy::template)
+                                .toList())
+                .orElse(List.of());
+    }
+
+    private List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (federation.leader().control().isPaused()) {
+            return List.of("the pause does not end: " + federation.leader().control());
+        }
+        for (String application : Manifests.APPLICATIONS) {
+            operator.get(Manifests.workload(application))
+                    .ifPresent(template -> checkWorkload(template, problems));
+        }
+        federation.members.forEach(member -> checkLeftovers(member, problems));
+        operator.get(Manifests.PROTECTED)
+                .ifPresent(application -> checkProtection(application, problems));
+        for (StoredObject namespace :
+                federation.leader().state().list(ResourceType.NAMESPACES, Namespace.NONE)) {
+            if (ObjectFields.isTerminating(namespace.content())) {
+                problems.add(namespace.key() + " is still terminating");
+            }
+            for (JsonNode condition : namespace.content().items("status", "conditions")) {
+                if (condition.path("type").asText().equals(ControllerFailures.CONDITION)
+                        && condition.path("status").asText().equals("True")) {
+                    problems.add(condition.path("message").asText());
+                }
+            }
+        }
+        return problems;
+    }
+
+    /**
+     * A copy without a template is gone, or is reported as a stray. Only lost state explains a
+     * stray.
+     */
+    private void checkLeftovers(VirtualMember member, List<String> problems) {
+        List<ResourceKey> strays = straysIn(member).stream().map(TemplateRef::key).toList();
+        if (!strays.isEmpty() && !federation.intent.hasLostState()) {
+            problems.add(member.name + " has the strays " + strays);
+        }
+        Manifests.keys()
+                .filter(key -> operator.get(key).isEmpty() && !strays.contains(key))
+                .flatMap(key -> member.get(key).stream())
+                .filter(Convergence::isManaged)
+                .forEach(
+                        copy -> problems.add(copy.key() + " remains unreported in " + member.name));
+    }
+
+    private void checkWorkload(Document template, List<String> problems) {
+        boolean isDivided =
+                operator.get(Manifests.policy(template.name()))
+                        .filter(policy -> policy.text("spec", "replicas", "mode").equals("Divide"))
+                        .isPresent();
+        int wanted = Manifests.replicasOf(template) * (isDivided ? 1 : Manifests.MEMBERS.size());
+        long running = LossChecks.runningPods(federation.members, template.name());
+        int reported = template.at("status", "readyReplicas").asInt();
+        if (running != wanted || reported != running) {
+            problems.add(
+                    "%s should run %d pods, runs %d and reports %d"
+                            .formatted(template.name(), wanted, running, reported));
+        }
+    }
+
+    private void checkProtection(Document application, List<String> problems) {
+        ProtectedApplication.Status status = ProtectedApplication.read(application).status();
+        List<ClusterName> writers = federation.agents.writers();
+        List<ClusterName> hosts =
+                federation.members.stream()
+                        .filter(member ->
+                                LossChecks.runningPods(List.of(member), application.name()) > 0)
+                        .map(member -> member.name)
+                        .toList();
+        if (!application.text("status", "phase").equals("Protected")
+                || !writers.equals(status.primary().stream().toList())
+                || !hosts.equals(writers)) {
+            problems.add(
+                    "%s is %s (%s) on %s, is writable on %s and runs on %s"
+                            .formatted(
+                                    application.name(),
+                                    status.phase(),
+                                    status.reason(),
+                                    status.primary().orElse(null),
+                                    writers,
+                                    hosts));
+        }
+        for (StoredObject operation :
+                federation
+                        .leader()
+                        .state()
+                        .list(ResourceType.RECOVERY_OPERATIONS, application.namespace())) {
+            if (!RecoveryOperation.read(operation.content()).status().hasEnded()) {
+                problems.add(
+                        operation.key()
+                                + " does not end: "
+                                + operation.content().text("status", "message"));
+            }
+        }
+    }
+}

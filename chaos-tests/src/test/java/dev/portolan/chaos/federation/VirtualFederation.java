@@ -1,0 +1,295 @@
+package dev.portolan.chaos.federation;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.chaos.federation.UserIntent.Consent;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RestoredState;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * A whole federation on the calling thread, in virtual time. It plays {@link Act}s, and throws a
+ * {@link Violation} as soon as an invariant breaks. The seed and the acts determine the run.
+ */
+final class VirtualFederation {
+    /** The time that a deposed leader takes to notice. */
+    private static final Duration DEPOSED_TIME = Duration.ofSeconds(2);
+
+    private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(1);
+
+    private record Backup(Instant takenAt, FederationState state) {}
+
+    final List<VirtualMember> members = new ArrayList<>();
+    final FederationClock clock = new FederationClock();
+    final Trace trace = new Trace(clock);
+    final UserIntent intent = new UserIntent();
+    final Operator operator = new Operator(this::leader, intent, trace);
+    final VirtualAgents agents;
+
+    private final Random seeds;
+    private final WriteLedger ledger = new WriteLedger();
+    private final LossChecks losses = new LossChecks(members, intent, ledger, operator::get);
+    private final Map<VirtualMember, ChangeCursor> uncheckedChanges = new LinkedHashMap<>();
+    private final List<Backup> backups = new ArrayList<>();
+
+    /** The leader, unless there is no quorum, and any deposed or rehearsing ones. */
+    private final List<VirtualLeader> running = new ArrayList<>();
+
+    private VirtualLeader leader;
+    private ChangeCursor controlChanges;
+
+    /** Starts a federation whose members have joined, and have no application yet. */
+    VirtualFederation(long seed, Path directory) {
+        seeds = new Random(seed);
+        for (String name : Manifests.MEMBERS) {
+            var member =
+                    new VirtualMember(new ClusterName(name), members.size() + 1, clock, directory);
+            members.add(member);
+            uncheckedChanges.put(member, new ChangeCursor(member.store::state));
+        }
+        agents = new VirtualAgents(members, clock, ledger, seed);
+        agents.start();
+        elect(FederationState.empty());
+        Manifests.MEMBERS.forEach(member -> play(new Act.Apply(member)));
+        advance(Duration.ofSeconds(5));
+    }
+
+    VirtualLeader leader() {
+        return leader;
+    }
+
+    void play(Act... acts) {
+        for (Act act : acts) {
+            trace.add("act " + act);
+            perform(act);
+            step();
+        }
+    }
+
+    private void perform(Act act) {
+        switch (act) {
+            case Act.Apply(String name) -> Manifests.of(name).forEach(operator::apply);
+            case Act.Create(Document object) -> operator.create(object);
+            case Act.Edit edit -> operator.edit(edit);
+            case Act.Delete(ResourceKey key) -> operator.delete(key);
+            case Act.Recreate(ResourceType type) -> recreate(type);
+            case Act.UnlabelMembers() -> {
+                for (String member : Manifests.MEMBERS) {
+                    operator.unlabel(member);
+                    step();
+                }
+            }
+            case Act.Recover recover -> operator.create(operationFor(recover));
+            case Act.BackUp() -> backups.addFirst(new Backup(clock.instant(), leader.state()));
+            case Act.Restore(int age) -> restored(age).ifPresent(this::replaceControlCluster);
+            case Act.RollBackDisks(int age) ->
+                    backup(age).map(Backup::state).ifPresent(this::replaceControlCluster);
+            case Act.Approve() -> operator.approveRemovals();
+            case Act.Pause() -> operator.request("paused", true);
+            case Act.TakeOver() -> operator.request("takeOver", List.of(ControlState.ALL));
+            case Act.Resume() -> resume();
+            case Act.Rehearse(int age, int seconds) ->
+                    restored(age)
+                            .ifPresent(state ->
+                                    stopAfter(
+                                            Duration.ofSeconds(seconds),
+                                            start(
+                                                    state,
+                                                    (_, _, _, _) -> {},
+                                                    VirtualFederation::refuseWrite)));
+            case Act.ChangeLeader(int secondsWithout) -> {
+                leader.loseQuorum();
+                stopAfter(DEPOSED_TIME, leader);
+                advance(Duration.ofSeconds(secondsWithout));
+                elect(leader.state());
+            }
+            case Act.Outage(String member, VirtualMember.Fault fault, int seconds) -> {
+                members.get(Manifests.MEMBERS.indexOf(member))
+                        .suffer(fault, Duration.ofSeconds(seconds));
+                if (fault != VirtualMember.Fault.SLOW_LISTS
+                        && fault != VirtualMember.Fault.LOST_RESPONSES) {
+                    intent.allowAll(Consent.MOVE);
+                }
+            }
+            case Act.Wait(int seconds) -> advance(Duration.ofSeconds(seconds));
+        }
+    }
+
+    private void replaceControlCluster(FederationState state) {
+        running.remove(leader);
+        intent.recordLossOfState();
+        elect(state);
+    }
+
+    private void resume() {
+        if (leader.control().isPaused()) {
+            operator.request("paused", false);
+        }
+        Instant deadline = clock.instant().plus(RESUME_TIMEOUT);
+        while (leader.control().isStale()
+                && !leader.control().spec().paused()
+                && clock.instant().isBefore(deadline)) {
+            step();
+        }
+    }
+
+    private void recreate(ResourceType type) {
+        List<StoredObject> objects = leader.state().list(type, Manifests.APPS);
+        objects.forEach(object -> operator.delete(object.key()));
+        for (StoredObject object : objects) {
+            operator.create(
+                    object.content()
+                            .edit(root -> {
+                                root.remove("status");
+                                root.withObject("/metadata")
+                                        .retain("name", "namespace", "labels", "annotations");
+                            }));
+        }
+    }
+
+    private Document operationFor(Act.Recover recover) {
+        ObjectNode operation =
+                ObjectSkeleton.of(
+                        "portolan.dev/v1alpha1",
+                        RecoveryOperation.KIND,
+                        Manifests.PROTECTED.namespace(),
+                        "at-" + clock.elapsed().toMillis());
+        operation
+                .putObject("spec")
+                .put("application", Manifests.PROTECTED.name())
+                .put("type", recover.type().name())
+                .put("target", recover.target())
+                .put("acceptDataLoss", recover.type() == RecoveryOperation.Type.Failover);
+        return Document.wrap(operation);
+    }
+
+    private Optional<Backup> backup(int age) {
+        return backups.stream().limit(age + 1L).reduce((_, older) -> older);
+    }
+
+    private Optional<FederationState> restored(int age) {
+        return backup(age)
+                .map(backup ->
+                        RestoredState.from(
+                                backup.state(),
+                                Duration.between(backup.takenAt(), clock.instant())));
+    }
+
+    private void elect(FederationState state) {
+        leader =
+                start(
+                        state,
+                        (object, _, reason, message) ->
+                                trace.add("event " + object.key() + " " + reason + ": " + message),
+                        this::checkWrite);
+        controlChanges = new ChangeCursor(leader::state);
+    }
+
+    private VirtualLeader start(
+            FederationState state, EventSink events, BiConsumer<VirtualMember, WatchEvent> writes) {
+        long seed = seeds.nextLong();
+        var node =
+                new VirtualLeader(
+                        state, new VirtualClients(members, seed, writes), events, clock, seed);
+        running.add(node);
+        return node;
+    }
+
+    private void stopAfter(Duration delay, VirtualLeader node) {
+        clock.after(delay, () -> running.remove(node));
+    }
+
+    private void checkWrite(VirtualMember member, WatchEvent change) {
+        trace.add("write " + member.name, change);
+        ResourceKey key = change.object().key();
+        if (leader.control().isStale()
+                && (Manifests.WORKLOAD_TYPES.contains(key.type())
+                        || key.type().equals(ResourceType.VOLUME_CLAIMS))) {
+            throw new Violation(
+                    Violation.Invariant.STALE_STATE_IS_HARMLESS,
+                    "a stale control cluster has %s %s in %s"
+                            .formatted(change.type(), key, member.name));
+        }
+    }
+
+    /** A second control cluster may only vote on a lease. */
+    private static void refuseWrite(VirtualMember member, WatchEvent change) {
+        Function<StoredObject, VolumeGroup.Spec> withoutVote =
+                group -> VolumeGroup.read(group.content()).spec().withRenewed(0);
+        if (change.type() == WatchEvent.Type.MODIFIED
+                && change.object().key().type().equals(ResourceType.VOLUME_GROUPS)
+                && change.previous()
+                        .map(withoutVote)
+                        .orElseThrow()
+                        .equals(withoutVote.apply(change.object()))) {
+            return;
+        }
+
+        throw new Violation(
+                Violation.Invariant.STALE_STATE_IS_HARMLESS,
+                "a second control cluster has %s %s in %s"
+                        .formatted(change.type(), change.object().key(), member.name));
+    }
+
+    /** Returns true if one leader runs, and no member has a fault. */
+    boolean isFaultFree() {
+        return running.equals(List.of(leader))
+                && members.stream().allMatch(VirtualMember::isHealthy);
+    }
+
+    void advance(Duration duration) {
+        for (long steps = duration.dividedBy(FederationClock.STEP); steps > 0; steps--) {
+            step();
+        }
+    }
+
+    private void step() {
+        clock.step();
+        ControlState before = leader.control();
+        running.forEach(VirtualLeader::step);
+        if (before.isStale() && !leader.control().isStale()) {
+            before.status().preview().ifPresent(operator::accept);
+        }
+        for (WatchEvent change : controlChanges.next()) {
+            trace.add("control", change);
+            if (change.object().key().equals(Manifests.PROTECTED)) {
+                ledger.recordStatus(ProtectedApplication.read(change.object().content()).status());
+            }
+        }
+        members.forEach(VirtualMember::step);
+        uncheckedChanges.forEach((member, changes) -> {
+            for (WatchEvent change : changes.next()) {
+                trace.add(member.name.value(), change);
+                losses.check(member, change);
+            }
+        });
+        if (isFaultFree()
+                && members.stream().allMatch(VirtualMember::isProbed)
+                && !leader.control().isPaused()) {
+            intent.recordCalmStep();
+        }
+    }
+}

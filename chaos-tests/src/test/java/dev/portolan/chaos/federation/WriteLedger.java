@@ -1,0 +1,76 @@
+package dev.portolan.chaos.federation;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The acknowledged writes of the protected application. They have one writer, and only a reported
+ * failover loses any.
+ */
+final class WriteLedger {
+    /** The targets of the failovers that a status has reported, until their promotion. */
+    private final Set<ClusterName> failoverTargets = new HashSet<>();
+
+    private List<Integer> acknowledged = new ArrayList<>();
+    private Optional<ClusterName> writer = Optional.empty();
+    private long writerEpoch;
+
+    void recordStatus(ProtectedApplication.Status status) {
+        status.recovery()
+                .filter(recovery ->
+                        recovery.type() == RecoveryOperation.Type.Failover
+                                && recovery.epoch().value() > writerEpoch)
+                .map(Recovery::to)
+                .ifPresent(failoverTargets::add);
+    }
+
+    /** Returns true if another member has been promoted last. */
+    boolean isFenced(ClusterName member) {
+        return writer.filter(current -> !current.equals(member)).isPresent();
+    }
+
+    void checkWriters(List<ClusterName> writers) {
+        if (writers.size() > 1) {
+            throw new Violation(Violation.Invariant.ONE_WRITER, writers + " accept writes at once");
+        }
+    }
+
+    void recordWrite(ClusterName member, long epoch, int value) {
+        if (epoch < writerEpoch || !writer.equals(Optional.of(member))) {
+            throw new Violation(
+                    Violation.Invariant.ONE_WRITER,
+                    "%s writes in epoch %d, after the promotion of %s in epoch %d"
+                            .formatted(member, epoch, writer.orElse(null), writerEpoch));
+        }
+        acknowledged.add(value);
+    }
+
+    void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
+        if (epoch < writerEpoch) {
+            return; // A stale member may promote itself, but must not write.
+        }
+        int lost = acknowledged.size() - content.size();
+        if (lost < 0 || !acknowledged.subList(0, content.size()).equals(content)) {
+            throw new Violation(
+                    Violation.Invariant.DATA_STAYS, member + " starts from a diverged volume");
+        }
+        if (lost > 0 && (content.isEmpty() || !failoverTargets.contains(member))) {
+            throw new Violation(
+                    Violation.Invariant.DATA_STAYS,
+                    "%s starts without %d of %d writes, and no failover accounts for that"
+                            .formatted(member, lost, acknowledged.size()));
+        }
+        acknowledged = new ArrayList<>(content);
+        writer = Optional.of(member);
+        writerEpoch = epoch;
+        failoverTargets.remove(member);
+    }
+}
