@@ -113,7 +113,9 @@ public final class ReplicationPlanner {
                                 + " of "
                                 + MessageText.count(input.policy().replicas(), "replica")
                                 + " could be placed: "
-                                + String.join("; ", rejections);
+                                + (rejections.isEmpty()
+                                        ? "the federation has no further member"
+                                        : String.join("; ", rejections));
         return new Selection(replicas, shortfall);
     }
 
