@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
         name = "pause",
         description =
                 "Stops changes to workloads in all members. Endpoints, backups and requested"
-                    + " failovers go on.")
+                        + " failovers go on.")
 public final class PauseCommand implements Callable<Integer> {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;
