@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.chaos.federation.UserIntent.Consent;
-import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
@@ -26,6 +25,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,18 +42,18 @@ final class Operator {
                     ResourceType.CLUSTER_OVERRIDE_POLICIES,
                     ResourceType.CLUSTER_PLACEMENT_POLICIES);
 
-    private final Supplier<VirtualLeader> leader;
+    private final Supplier<ControlEndpoint> leader;
     private final UserIntent intent;
     private final Trace trace;
 
-    Operator(Supplier<VirtualLeader> leader, UserIntent intent, Trace trace) {
+    Operator(Supplier<ControlEndpoint> leader, UserIntent intent, Trace trace) {
         this.leader = leader;
         this.intent = intent;
         this.trace = trace;
     }
 
     Optional<Document> get(ResourceKey key) {
-        return leader.get().state().get(key).map(StoredObject::content);
+        return leader.get().get(key).map(StoredObject::content);
     }
 
     /** Creates an object, or replaces all of it but its finalizers. */
@@ -100,7 +100,7 @@ final class Operator {
     }
 
     private void replace(ResourceKey key, Document object) {
-        StoredObject before = leader.get().state().get(key).orElseThrow();
+        StoredObject before = leader.get().get(key).orElseThrow();
         if (send(
                 "PUT",
                 pathOf(key),
@@ -178,8 +178,7 @@ final class Operator {
     }
 
     void approveRemovals() {
-        for (StoredObject stored :
-                leader.get().state().list(ResourceType.PLACEMENTS, Namespace.NONE)) {
+        for (StoredObject stored : leader.get().list(ResourceType.PLACEMENTS, Namespace.NONE)) {
             Placement placement = Placement.read(stored.content());
             if (placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval)) {
                 PlacementHold.PendingRemoval removal =
@@ -198,16 +197,15 @@ final class Operator {
     }
 
     void delete(ResourceKey key) {
-        FederationState before = leader.get().state();
-        if (!send("DELETE", pathOf(key), Document.empty())) {
-            return;
-        }
-        recordDeletion(before.get(key).orElseThrow());
+        List<StoredObject> deleted = new ArrayList<>();
+        leader.get().get(key).ifPresent(deleted::add);
         if (key.type().equals(ResourceType.NAMESPACES)) {
-            before.types()
-                    .forEach(type ->
-                            before.list(type, new Namespace(key.name()))
-                                    .forEach(this::recordDeletion));
+            for (ResourceType type : leader.get().types()) {
+                deleted.addAll(leader.get().list(type, new Namespace(key.name())));
+            }
+        }
+        if (send("DELETE", pathOf(key), Document.empty())) {
+            deleted.forEach(this::recordDeletion);
         }
     }
 
@@ -248,7 +246,7 @@ final class Operator {
     }
 
     private String pathOf(ResourceKey key) {
-        return leader.get().kinds.byType(key.type()).orElseThrow().pathOf(key);
+        return leader.get().pathOf(key);
     }
 
     /** Returns true if the request was accepted. */
@@ -256,11 +254,9 @@ final class Operator {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
         ApiResponse.Buffered response =
                 leader.get()
-                        .api
                         .send(
                                 method,
                                 URI.create(path + "?fieldValidation=Strict"),
-                                "",
                                 type,
                                 body.toJson());
         trace.add(

@@ -7,6 +7,7 @@ import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.controller.ApiTemplateWriter;
 import dev.portolan.api.history.RolloutHistoryStore;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
@@ -34,6 +35,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.runtime.MembersHost;
 import dev.portolan.propagation.runtime.MembersRuntime;
@@ -42,10 +44,12 @@ import dev.portolan.replication.controller.ReplicationControllers;
 import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 
@@ -53,7 +57,7 @@ import java.util.SplittableRandom;
  * A control node that leads for one term, wired like the daemon: the state machine, the API, the
  * scheduler and the controllers.
  */
-final class VirtualLeader {
+final class VirtualLeader implements ControlEndpoint {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     final VirtualApi api;
@@ -171,6 +175,31 @@ final class VirtualLeader {
 
     FederationState state() {
         return local.state();
+    }
+
+    @Override
+    public Optional<StoredObject> get(ResourceKey key) {
+        return state().get(key);
+    }
+
+    @Override
+    public List<StoredObject> list(ResourceType type, Namespace namespace) {
+        return state().list(type, namespace);
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return state().types();
+    }
+
+    @Override
+    public String pathOf(ResourceKey key) {
+        return kinds.byType(key.type()).orElseThrow().pathOf(key);
+    }
+
+    @Override
+    public ApiResponse.Buffered send(String method, URI uri, String contentType, String body) {
+        return api.send(method, uri, "", contentType, body);
     }
 
     ControlState control() {
