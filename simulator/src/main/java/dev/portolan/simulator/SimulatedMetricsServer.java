@@ -27,14 +27,14 @@ import java.util.Map;
  * Serves the lists of all pods and all nodes of {@code metrics.k8s.io}, from a {@link PodLoad}. A
  * node uses the sum of its pods. Thread-safe.
  */
-final class SimulatedMetricsServer {
+public final class SimulatedMetricsServer {
     private static final String API_VERSION = "metrics.k8s.io/v1beta1";
 
     private final ResourceStore store;
     private final InstantSource clock;
     private volatile PodLoad load = PodLoad.DEFAULT;
 
-    SimulatedMetricsServer(ResourceStore store, InstantSource clock) {
+    public SimulatedMetricsServer(ResourceStore store, InstantSource clock) {
         this.store = store;
         this.clock = clock;
     }
@@ -43,7 +43,7 @@ final class SimulatedMetricsServer {
         load = newLoad;
     }
 
-    List<NonResourceRoute> routes() {
+    public List<NonResourceRoute> routes() {
         return List.of(
                 new NonResourceRoute("/apis/" + API_VERSION + "/pods", false, _ -> pods()),
                 new NonResourceRoute("/apis/" + API_VERSION + "/nodes", false, _ -> nodes()));

@@ -30,7 +30,7 @@ sealed interface Act {
     /** Runs {@code kubectl label memberclusters --all tier-}. */
     record UnlabelMembers() implements Act {}
 
-    /** Moves the protected application. */
+    /** Runs the subcommand of {@code portolan dr} that creates an operation of this type. */
     record Recover(RecoveryOperation.Type type, String target) implements Act {}
 
     record BackUp() implements Act {}
@@ -64,6 +64,74 @@ sealed interface Act {
     record Outage(String member, VirtualMember.Fault fault, int seconds) implements Act {}
 
     record Wait(int seconds) implements Act {}
+
+    /** An act that {@link Commands} performs. */
+    sealed interface Command extends Act {}
+
+    /** Runs {@code portolan unjoin --destroy-copies}. {@link Apply} joins the member again. */
+    record Unjoin(String member, Mode mode) implements Command {
+        enum Mode {
+            DRAIN,
+            ORPHAN,
+            FORCE
+        }
+    }
+
+    /** Runs {@code portolan adopt} for the applications' unmanaged objects in a member. */
+    record Adopt(String member) implements Command {}
+
+    record AdoptStrays() implements Command {}
+
+    /** Runs {@code portolan strays --delete}, with the names of all strays or with none. */
+    record DeleteStrays(String member, boolean byName) implements Command {}
+
+    record Rebalance() implements Command {}
+
+    record ApproveWave() implements Command {}
+
+    record RetryRollout() implements Command {}
+
+    /** Runs {@code portolan resume --overrule}. */
+    record Overrule(String member) implements Command {}
+
+    /** Runs {@code portolan dr purge}. */
+    record PurgeRetainedCopies() implements Command {}
+
+    /** Deletes the protected application's first claim in a member, and the pod that holds it. */
+    record DeleteProtectedClaim(String member) implements Command {}
+
+    static Act scale(String application, int replicas) {
+        return new Edit(
+                Manifests.workload(application), "/spec/replicas", Integer.toString(replicas));
+    }
+
+    /** Starts a rollout, or undoes one. An image that is called {@code missing} never starts. */
+    static Act setImage(String application, String image) {
+        return new Edit(
+                Manifests.workload(application),
+                "/spec/template/spec/containers/0/image",
+                "\"" + image + "\"");
+    }
+
+    /** Runs {@code portolan dr discard}. */
+    static Act discard(int epoch) {
+        return new Edit(
+                Manifests.PROTECTED,
+                "/spec/discard",
+                "[{\"group\": \"data\", \"epoch\": %d}]".formatted(epoch));
+    }
+
+    static Act cordon(String member) {
+        return new Edit(
+                MemberCluster.key(new ClusterName(member)),
+                "/spec/taints",
+                "[{\"key\": \"reserved\", \"effect\": \"NoSchedule\"}]");
+    }
+
+    /** Undoes {@link #cordon} and {@link #drain}. */
+    static Act untaint(String member) {
+        return new Edit(MemberCluster.key(new ClusterName(member)), "/spec/taints", "null");
+    }
 
     static Act drain(String member) {
         return new Edit(

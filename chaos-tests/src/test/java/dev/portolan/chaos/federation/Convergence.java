@@ -3,13 +3,10 @@ package dev.portolan.chaos.federation;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.controller.ControllerFailures;
-import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
-import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -18,11 +15,13 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeDrill;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The end of every story: the faults end, the operator repairs the manifests, and the federation
@@ -56,8 +55,16 @@ final class Convergence {
         List<String> wanted =
                 Manifests.APPLICATIONS.stream()
                         .filter(application ->
-                                operator.get(Manifests.workload(application)).isPresent())
+                                operator.get(Manifests.workload(application)).isPresent()
+                                        || (application.equals(Manifests.PROTECTED.name())
+                                                && operator.get(Manifests.PROTECTED).isPresent()))
                         .toList();
+        // Most fields of a Job are immutable, so an edited one is replaced.
+        ResourceKey job = Manifests.workload("report");
+        if (story.stream()
+                .anyMatch(act -> act instanceof Act.Edit edit && edit.key().equals(job))) {
+            federation.play(new Act.Delete(job));
+        }
         wanted.forEach(application -> federation.play(new Act.Apply(application)));
         await();
     }
@@ -68,7 +75,9 @@ final class Convergence {
             federation.play(new Act.Resume());
             overruleUnconfirmedPrimaries();
             federation.advance(POLL_INTERVAL);
-            adoptKeptCopies();
+            federation.members.forEach(federation.commands::allowAdoption);
+            federation.commands.run(new Act.ApproveWave());
+            federation.commands.run(new Act.RetryRollout());
             List<String> problems = problems();
             if (!problems.isEmpty() && federation.intent.hasLostState()) {
                 deleteSurplusStrays();
@@ -97,32 +106,6 @@ final class Convergence {
         }
     }
 
-    /** Follows the event's advice for the copies that {@code onDelete: Keep} has released. */
-    private void adoptKeptCopies() {
-        for (VirtualMember member : federation.members) {
-            Manifests.keys()
-                    .filter(key -> operator.get(key).isPresent())
-                    .flatMap(key -> member.get(key).stream())
-                    .filter(copy -> !isManaged(copy))
-                    .forEach(copy -> {
-                        if (!copy.content()
-                                .annotations()
-                                .containsKey(WorkloadAdoption.ANNOTATION)) {
-                            member.update(
-                                    copy,
-                                    root ->
-                                            root.withObject("/metadata/annotations")
-                                                    .put(WorkloadAdoption.ANNOTATION, "true"));
-                            federation.intent.allow(copy.key().name(), UserIntent.Consent.STOP);
-                        }
-                    });
-        }
-    }
-
-    private static boolean isManaged(StoredObject copy) {
-        return copy.content().labels().containsKey(ManagedMetadata.FEDERATION);
-    }
-
     private void deleteSurplusStrays() {
         for (VirtualMember member : federation.members) {
             straysIn(member).stream()
@@ -134,12 +117,7 @@ final class Convergence {
     }
 
     private List<TemplateRef> straysIn(VirtualMember member) {
-        return operator.get(MemberCluster.key(member.name))
-                .map(found ->
-                        MemberCluster.read(found).status().strays().stream()
-                                .map(StrayCopy::template)
-                                .toList())
-                .orElse(List.of());
+        return operator.straysIn(member.name).stream().map(StrayCopy::template).toList();
     }
 
     private List<String> problems() {
@@ -152,6 +130,7 @@ final class Convergence {
                     .ifPresent(template -> checkWorkload(template, problems));
         }
         federation.members.forEach(member -> checkLeftovers(member, problems));
+        checkExport(problems);
         operator.get(Manifests.PROTECTED)
                 .ifPresent(application -> checkProtection(application, problems));
         for (StoredObject namespace :
@@ -178,15 +157,70 @@ final class Convergence {
         if (!strays.isEmpty() && !federation.intent.hasLostState()) {
             problems.add(member.name + " has the strays " + strays);
         }
+        Stream.of(ResourceType.PODS, ResourceType.VOLUME_CLAIMS)
+                .flatMap(type -> member.list(type).stream())
+                .filter(object -> object.content().labels().containsKey(VolumeDrill.LABEL))
+                .forEach(object ->
+                        problems.add(object.key() + " outlasts its drill in " + member.name));
         Manifests.keys()
                 .filter(key -> operator.get(key).isEmpty() && !strays.contains(key))
                 .flatMap(key -> member.get(key).stream())
-                .filter(Convergence::isManaged)
+                .filter(Commands::isManaged)
                 .forEach(
                         copy -> problems.add(copy.key() + " remains unreported in " + member.name));
     }
 
+    /**
+     * Every member imports an exported Service. Without the export, an import is gone or a stray.
+     */
+    private void checkExport(List<String> problems) {
+        var imported = new ResourceKey(ResourceType.SERVICE_IMPORTS, Manifests.APPS, "web");
+        boolean isExported =
+                operator.get(new ResourceKey(ResourceType.SERVICE_EXPORTS, Manifests.APPS, "web"))
+                        .isPresent();
+        for (VirtualMember member : federation.members) {
+            boolean imports = member.get(imported).isPresent();
+            if (isExported && !imports && operator.get(Manifests.workload("web")).isPresent()) {
+                problems.add(member.name + " lacks " + imported);
+            } else if (!isExported
+                    && imports
+                    && straysIn(member).stream().noneMatch(stray -> stray.key().equals(imported))) {
+                problems.add(imported + " remains unreported in " + member.name);
+            }
+        }
+    }
+
+    private void checkImages(Document template, List<String> problems) {
+        JsonNode image = template.node().at("/spec/template/spec/containers/0/image");
+        for (VirtualMember member : federation.members) {
+            member.get(Manifests.keyOf(template))
+                    .filter(copy ->
+                            Commands.isManaged(copy)
+                                    && !copy.content()
+                                            .node()
+                                            .at("/spec/template/spec/containers/0/image")
+                                            .equals(image))
+                    .ifPresent(copy ->
+                            problems.add(copy.key() + " lacks " + image + " in " + member.name));
+        }
+    }
+
     private void checkWorkload(Document template, List<String> problems) {
+        if (template.kind().equals("Job")) {
+            if (!LossChecks.isComplete(template)) {
+                problems.add(template.name() + " does not complete");
+            }
+            return;
+        }
+        checkImages(template, problems);
+        operator.get(Manifests.AUTOSCALER)
+                .filter(scaler ->
+                        scaler.name().equals(template.name())
+                                && scaler.at("spec", "maxReplicas").asInt()
+                                        != Manifests.replicasOf(template))
+                .ifPresent(scaler ->
+                        problems.add(
+                                template.name() + " is not scaled up: " + scaler.at("status")));
         boolean isDivided =
                 operator.get(Manifests.policy(template.name()))
                         .filter(policy -> policy.text("spec", "replicas", "mode").equals("Divide"))

@@ -42,7 +42,7 @@ final class InvariantsTest {
     void noticesALostWriteAndASecondWriter() {
         var alpha = new ClusterName("alpha");
         var beta = new ClusterName("beta");
-        var ledger = new WriteLedger();
+        var ledger = new WriteLedger(new UserIntent());
         ledger.recordPromotion(alpha, 1, List.of());
         ledger.recordWrite(alpha, 1, 7);
         ledger.recordWrite(alpha, 1, 8);

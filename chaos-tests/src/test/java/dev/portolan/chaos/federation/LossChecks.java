@@ -1,20 +1,26 @@
 package dev.portolan.chaos.federation;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeDrill;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The invariants about claims and pods, which judge every change in a member by the {@link
@@ -26,8 +32,14 @@ final class LossChecks {
 
     private final List<VirtualMember> members;
     private final UserIntent intent;
-    private final WriteLedger ledger;
-    private final Function<ResourceKey, Optional<Document>> templates;
+    private final VirtualAgents agents;
+    private final Operator operator;
+
+    /** The number of changes to the pod template of each member's copy of an application. */
+    private final Multiset<Map.Entry<ClusterName, String>> templateChanges = HashMultiset.create();
+
+    private final Map<Map.Entry<ClusterName, String>, Revision> lastTemplateChange =
+            new HashMap<>();
 
     /** The calm time at which each claim was created. */
     private final Map<Map.Entry<ClusterName, ResourceKey>, Duration> claims = new HashMap<>();
@@ -35,34 +47,101 @@ final class LossChecks {
     LossChecks(
             List<VirtualMember> members,
             UserIntent intent,
-            WriteLedger ledger,
-            Function<ResourceKey, Optional<Document>> templates) {
+            VirtualAgents agents,
+            Operator operator) {
         this.members = members;
         this.intent = intent;
-        this.ledger = ledger;
-        this.templates = templates;
+        this.agents = agents;
+        this.operator = operator;
+    }
+
+    /** Learns of reported losses, and of what the operator's autoscalers ask for. */
+    void observeControl(WatchEvent change) {
+        ResourceKey key = change.object().key();
+        Document object = change.object().content();
+        if (key.equals(Manifests.PROTECTED)) {
+            agents.recordStatus(ProtectedApplication.read(object).status());
+        } else if (Manifests.WORKLOAD_TYPES.contains(key.type())
+                && change.previous()
+                        .filter(old ->
+                                Manifests.replicasOf(old.content()) != Manifests.replicasOf(object))
+                        .isPresent()
+                && isAutoscaled(key)) {
+            operator.consent.scale(change.previous().orElseThrow().content(), object);
+        }
+    }
+
+    private boolean isAutoscaled(ResourceKey workload) {
+        return Stream.of(ResourceType.AUTOSCALERS, ResourceType.SCALING_SCHEDULES)
+                .flatMap(type -> operator.list(type).stream())
+                .anyMatch(scaler ->
+                        scaler.content()
+                                .text("spec", "scaleTargetRef", "name")
+                                .equals(workload.name()));
     }
 
     void check(VirtualMember member, WatchEvent change) {
         ResourceKey key = change.object().key();
         boolean isGone = change.type() == WatchEvent.Type.DELETED;
-        if (key.type().equals(ResourceType.VOLUME_CLAIMS)) {
+        if (key.type().equals(ResourceType.VOLUME_CLAIMS)
+                && !change.object().content().labels().containsKey(VolumeDrill.LABEL)) {
             var claim = Map.entry(member.name, key);
             claims.putIfAbsent(claim, intent.calmTime());
-            if (isGone && !wasGivenUp(key, claims.remove(claim).minus(PROPAGATION_TIME))) {
+            if (isGone
+                    && !wasGivenUp(key, claims.remove(claim).minus(PROPAGATION_TIME))
+                    && !intent.takeGivenUp(member.name, key)) {
                 throw new Violation(
                         Violation.Invariant.DATA_STAYS,
                         "%s is deleted in %s, and nobody has asked for that"
                                 .formatted(key, member.name));
             }
+        } else if (Manifests.WORKLOAD_TYPES.contains(key.type())) {
+            observeCopy(member, change);
         } else if (key.type().equals(ResourceType.PODS)
                 && change.previous().filter(LossChecks::isRunning).isPresent()
                 && (isGone || ObjectFields.isTerminating(change.object().content()))
-                && !mayStop(member, applicationOf(change.object()))) {
+                && !mayStop(member, change.object())) {
             throw new Violation(
                     Violation.Invariant.PODS_RUN,
                     "%s stops in %s without a cause".formatted(key, member.name));
         }
+    }
+
+    private void observeCopy(VirtualMember member, WatchEvent change) {
+        ResourceKey key = change.object().key();
+        if (change.type() == WatchEvent.Type.ADDED
+                && operator.get(key).filter(LossChecks::isComplete).isPresent()) {
+            throw new Violation(
+                    Violation.Invariant.FINISHED_STAYS_FINISHED,
+                    key + " starts again in " + member.name);
+        }
+        JsonNode template = change.object().content().at("spec", "template");
+        if (change.previous()
+                .filter(old -> !old.content().at("spec", "template").equals(template))
+                .isEmpty()) {
+            return;
+        }
+        if (!intent.allows(key.name(), Consent.STOP)) {
+            templateChanges.add(Map.entry(member.name, key.name()));
+        }
+        lastTemplateChange.put(Map.entry(member.name, key.name()), change.revision());
+    }
+
+    static boolean isComplete(Document job) {
+        return ObjectFields.conditionStatus(job, "Complete").equals("True");
+    }
+
+    /**
+     * Returns true if a pod is older than its copy's template, and edits account for every change
+     * of that.
+     */
+    private boolean isReplacedByRollout(VirtualMember member, StoredObject pod) {
+        var copy = Map.entry(member.name, applicationOf(pod));
+        return lastTemplateChange.getOrDefault(copy, pod.created()).compareTo(pod.created()) > 0
+                && templateChanges.count(copy) <= intent.allowedTemplateChanges(applicationOf(pod))
+                && member.get(Manifests.workload(applicationOf(pod)))
+                        .filter(found -> Manifests.replicasOf(found.content()) > 0)
+                        .isPresent();
     }
 
     private boolean wasGivenUp(ResourceKey claim, Duration since) {
@@ -95,22 +174,24 @@ final class LossChecks {
     }
 
     /** A divided workload without volumes must move without a gap; any other may stop first. */
-    private boolean mayStop(VirtualMember member, String application) {
-        if (application.equals(Manifests.PROTECTED.name()) && ledger.isFenced(member.name)) {
+    private boolean mayStop(VirtualMember member, StoredObject pod) {
+        String application = applicationOf(pod);
+        if (application.equals(Manifests.PROTECTED.name()) && agents.isFenced(member.name)) {
             return true;
         }
         if (!Manifests.APPLICATIONS.contains(application)
-                || intent.allows(application, Consent.STOP)) {
+                || intent.allows(application, Consent.STOP)
+                || isReplacedByRollout(member, pod)) {
             return true;
         }
         if (!application.equals("web")) {
-            return intent.allows(application, Consent.MOVE);
+            return intent.allows(application, Consent.MOVE) || intent.takeSurplusPod(application);
         }
-        return templates
-                .apply(Manifests.workload(application))
-                .filter(template ->
-                        runningPods(members, application) >= Manifests.replicasOf(template))
-                .isPresent();
+        return operator.get(Manifests.workload(application))
+                        .filter(template ->
+                                runningPods(members, application) >= Manifests.replicasOf(template))
+                        .isPresent()
+                || intent.takeSurplusPod(application);
     }
 
     static long runningPods(List<VirtualMember> members, String application) {

@@ -19,15 +19,27 @@ import java.util.stream.Stream;
 /** The manifests that the operator keeps in version control. */
 final class Manifests {
     static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
-    static final List<String> APPLICATIONS = List.of("web", "cache", "files", "queue", "orders");
+
+    /** A staged rollout, an autoscaled workload and a Job. Only some seeds pay for them. */
+    static final List<String> OPTIONAL_APPLICATIONS = List.of("site", "burst", "report");
+
+    static final List<String> APPLICATIONS =
+            Stream.concat(
+                            Stream.of("web", "cache", "files", "queue", "orders"),
+                            OPTIONAL_APPLICATIONS.stream())
+                    .toList();
     static final List<ResourceType> WORKLOAD_TYPES =
-            List.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS);
+            List.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.JOBS);
 
     /** The namespace of all applications but the protected one. */
     static final Namespace APPS = new Namespace("apps");
 
     static final ResourceKey PROTECTED =
             new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, new Namespace("shop"), "orders");
+
+    static final ResourceKey AUTOSCALER = new ResourceKey(ResourceType.AUTOSCALERS, APPS, "burst");
+    static final ResourceKey ROLLOUT =
+            new ResourceKey(ResourceType.ROLLOUTS, APPS, "site-deployment");
 
     private static final List<Document> OBJECTS = read();
 
@@ -78,6 +90,7 @@ final class Manifests {
                   endpoint: https://%1$s:6443
                   credentialsRef: {namespace: portolan-system, name: %1$s}
                   region: %1$s
+                  volumeGateImage: portolan:1
                   gateway: {address: 192.0.2.%2$d, port: 8080}
                 """
                         .formatted(name, MEMBERS.indexOf(name) + 1));

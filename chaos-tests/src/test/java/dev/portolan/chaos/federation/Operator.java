@@ -5,15 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.protocol.ApiResponse;
-import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
-import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -29,18 +28,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** The administrator's kubectl. It records each accepted request, and what that consents to. */
 final class Operator {
-    /** The kinds whose objects may take replicas away from applications of another name. */
-    private static final Set<ResourceType> FAR_REACHING_TYPES =
-            Set.of(
-                    ResourceType.PLACEMENT_QUOTAS,
-                    ResourceType.OVERRIDE_POLICIES,
-                    ResourceType.CLUSTER_OVERRIDE_POLICIES,
-                    ResourceType.CLUSTER_PLACEMENT_POLICIES);
+    final ConsentRules consent;
 
     private final Supplier<ControlEndpoint> leader;
     private final UserIntent intent;
@@ -50,10 +42,21 @@ final class Operator {
         this.leader = leader;
         this.intent = intent;
         this.trace = trace;
+        consent = new ConsentRules(intent);
     }
 
     Optional<Document> get(ResourceKey key) {
         return leader.get().get(key).map(StoredObject::content);
+    }
+
+    List<StoredObject> list(ResourceType type) {
+        return leader.get().list(type, Namespace.NONE);
+    }
+
+    List<StrayCopy> straysIn(ClusterName member) {
+        return get(MemberCluster.key(member))
+                .map(found -> MemberCluster.read(found).status().strays())
+                .orElse(List.of());
     }
 
     /** Creates an object, or replaces all of it but its finalizers. */
@@ -75,8 +78,7 @@ final class Operator {
         ResourceKey key = Manifests.keyOf(object);
         String path = pathOf(key);
         if (send("POST", path.substring(0, path.lastIndexOf('/')), object)) {
-            intent.recordVersion(key, new UserIntent.Version(object, false));
-            consentToChangeOf(key);
+            consent.recordWrite(key, Optional.empty(), get(key).orElse(object));
         }
     }
 
@@ -107,30 +109,8 @@ final class Operator {
                 object.edit(root ->
                         root.withObject("/metadata")
                                 .put("resourceVersion", before.revision().toString())))) {
-            intent.recordVersion(
-                    key,
-                    new UserIntent.Version(object, ObjectFields.isTerminating(before.content())));
-            Document after = get(key).orElse(object);
-            if (!meaningOf(after).equals(meaningOf(before.content()))
-                    && !isDeselection(before.content(), after)) {
-                consentToChangeOf(key);
-            }
+            consent.recordWrite(key, Optional.of(before.content()), get(key).orElse(object));
         }
-    }
-
-    private static List<Object> meaningOf(Document object) {
-        return List.of(object.at("spec"), object.at("data"), object.labels(), object.annotations());
-    }
-
-    /** Returns true for a policy whose selector now names something that does not exist. */
-    private static boolean isDeselection(Document before, Document after) {
-        JsonNode selectors = after.at("spec", "resourceSelectors");
-        String kind = selectors.path(0).path("kind").asText();
-        String name = selectors.path(0).path("name").asText();
-        return !selectors.equals(before.at("spec", "resourceSelectors"))
-                && selectors.size() == 1
-                && (KindRegistry.federation().byKind("apps/v1", kind).isEmpty()
-                        || !(name.isEmpty() || Manifests.APPLICATIONS.contains(name)));
     }
 
     /** Removes a label that leaves no member eligible, which is no consent to anything. */
@@ -146,20 +126,31 @@ final class Operator {
      * take-over} do.
      */
     void request(String field, Object value) {
+        patchSpec(ControlState.KEY, field, value);
+    }
+
+    void patchSpec(ResourceKey key, String field, Object value) {
         Document patch =
                 Document.empty().edit(root -> root.set("spec", Json.tree(Map.of(field, value))));
-        send("PATCH", pathOf(ControlState.KEY), patch);
+        send("PATCH", pathOf(key), patch);
     }
 
     /**
-     * Accepts the changes that the preview of a resume has announced, except to the protected
-     * application.
+     * Accepts the changes that the preview of a resume has announced. The protected application
+     * must go on, unless its template has been edited.
      */
     void accept(ControlState.Preview preview) {
         for (ControlState.Change change : preview.changes()) {
             trace.add("preview " + change);
             Manifests.APPLICATIONS.stream()
-                    .filter(application -> !application.equals(Manifests.PROTECTED.name()))
+                    .filter(application ->
+                            !application.equals(Manifests.PROTECTED.name())
+                                    || intent.versionsOf(Manifests.workload(application)).stream()
+                                                    .map(version -> version.at("spec"))
+                                                    .distinct()
+                                                    .count()
+                                            > 1
+                                    || intent.protectionEnds() > 0)
                     .filter(application ->
                             change.action() != ControlState.Action.LeaveAlone
                                     && change.object()
@@ -168,13 +159,17 @@ final class Operator {
         }
     }
 
-    /** Runs {@code portolan strays --delete} for one workload. */
+    /** Runs {@code portolan strays --delete} for one copy. */
     void deleteStray(ClusterName member, TemplateRef stray) {
         apply(
                 Removal.of(stray)
                         .with(List.of(member), RemovalCause.Reason.Requested.of(stray.key()))
                         .toDocument());
-        intent.allow(stray.name(), Consent.STOP);
+        if (stray.key().type().holdsData()) {
+            intent.giveUp(member, stray.key());
+        } else if (Manifests.WORKLOAD_TYPES.contains(stray.key().type())) {
+            intent.allow(stray.name(), Consent.STOP);
+        }
     }
 
     void approveRemovals() {
@@ -197,6 +192,7 @@ final class Operator {
     }
 
     void delete(ResourceKey key) {
+
         List<StoredObject> deleted = new ArrayList<>();
         leader.get().get(key).ifPresent(deleted::add);
         if (key.type().equals(ResourceType.NAMESPACES)) {
@@ -205,43 +201,7 @@ final class Operator {
             }
         }
         if (send("DELETE", pathOf(key), Document.empty())) {
-            deleted.forEach(this::recordDeletion);
-        }
-    }
-
-    private void recordDeletion(StoredObject object) {
-        ResourceKey key = object.key();
-        intent.recordVersion(key, new UserIntent.Version(object.content(), true));
-        if (!key.type().equals(ResourceType.PLACEMENT_POLICIES)) {
-            consentToChangeOf(key);
-        }
-    }
-
-    private void consentToChangeOf(ResourceKey key) {
-        ResourceType type = key.type();
-        if (type.equals(ResourceType.REMOVALS)
-                || type.equals(ResourceType.PLACEMENTS)
-                || (type.equals(ResourceType.MEMBER_CLUSTERS) && get(key).isEmpty())) {
-            intent.recordLossOfState();
-        }
-        if (FAR_REACHING_TYPES.contains(type)) {
-            intent.allowAll(Consent.STOP);
-        } else if (type.equals(ResourceType.MEMBER_CLUSTERS)
-                || type.equals(ResourceType.REBALANCES)) {
-            intent.allowAll(Consent.MOVE);
-        } else if (type.equals(ResourceType.RECOVERY_OPERATIONS)) {
-            intent.allow(Manifests.PROTECTED.name(), Consent.MOVE);
-        } else if (type.equals(ResourceType.PLACEMENT_POLICIES)) {
-            for (JsonNode selector : get(key).orElseThrow().items("spec", "resourceSelectors")) {
-                if (selector.has("name")) {
-                    intent.allow(selector.get("name").asText(), Consent.STOP);
-                } else {
-                    intent.allowAll(Consent.STOP);
-                }
-            }
-        } else if (Manifests.WORKLOAD_TYPES.contains(type)
-                || type.equals(ResourceType.VOLUME_CLAIMS)) {
-            intent.allow(key.name(), Consent.STOP);
+            deleted.forEach(consent::recordDeletion);
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next act. Kinds and fields come from the API's discovery and schemas, so a new one
@@ -58,10 +59,20 @@ final class RandomActs {
      */
     private final List<Supplier<Act>> choices = new ArrayList<>();
 
+    private final List<String> applications = new ArrayList<>(Manifests.APPLICATIONS);
+
+    /** Most seeds spare the protected application, so that it lasts long enough to fail over. */
+    private final boolean editsProtectedApplication;
+
     RandomActs(long seed, VirtualFederation federation) {
         random = new SplittableRandom(seed);
         this.federation = federation;
-        choices.addAll(Collections.nCopies(5, () -> new Act.Apply(pick(Manifests.APPLICATIONS))));
+        applications.removeIf(
+                name -> Manifests.OPTIONAL_APPLICATIONS.contains(name) && random.nextInt(6) > 0);
+        editsProtectedApplication = random.nextInt(3) == 0;
+        commands().stream().filter(_ -> random.nextInt(4) == 0).forEach(choices::add);
+        choices.addAll(actsOfApplications());
+        choices.addAll(Collections.nCopies(5, () -> new Act.Apply(pick(applications))));
         choices.add(() -> new Act.Apply(pick(Manifests.MEMBERS)));
         choices.addAll(Collections.nCopies(2, Act.BackUp::new));
         optionalActs()
@@ -97,11 +108,7 @@ final class RandomActs {
                         new Act.Delete(
                                 ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name())),
                 () -> new Act.Recreate(ownObject().key().type()),
-                () ->
-                        new Act.Edit(
-                                Manifests.workload(pick(List.of("web", "queue", "queue", "cache"))),
-                                "/spec/replicas",
-                                Integer.toString(random.nextInt(7))),
+                () -> Act.scale(pick(List.of("web", "queue", "queue", "cache")), random.nextInt(7)),
                 () ->
                         new Act.Edit(
                                 Manifests.workload("queue"),
@@ -110,7 +117,7 @@ final class RandomActs {
                                 "\"Retain\""),
                 () ->
                         new Act.Edit(
-                                Manifests.policy(pick(Manifests.APPLICATIONS)),
+                                Manifests.policy(pick(applications)),
                                 "/spec/clusterAffinity",
                                 "{\"exclude\": [\"%s\"]}".formatted(pick(Manifests.MEMBERS))),
                 () -> pick(List.of(new Act.UnlabelMembers(), new Act.Approve(), new Act.Pause())),
@@ -128,6 +135,79 @@ final class RandomActs {
                 () -> new Act.ChangeLeader(pick(List.of(0, 1, 5, 60))),
                 () -> outage(pick(List.of(5, 20))),
                 () -> outage(pick(List.of(50, 120))));
+    }
+
+    /** Returns the acts that start this seed's optional applications. */
+    Stream<Act> opening() {
+        return applications.stream()
+                .filter(Manifests.OPTIONAL_APPLICATIONS::contains)
+                .map(Act.Apply::new);
+    }
+
+    private List<Supplier<Act>> commands() {
+        return List.of(
+                () ->
+                        new Act.Unjoin(
+                                pick(Manifests.MEMBERS), pick(List.of(Act.Unjoin.Mode.values()))),
+                () -> new Act.Adopt(pick(Manifests.MEMBERS)),
+                Act.AdoptStrays::new,
+                () -> new Act.DeleteStrays(pick(Manifests.MEMBERS), random.nextBoolean()),
+                Act.Rebalance::new,
+                () -> new Act.Overrule(pick(Manifests.MEMBERS)),
+                () -> Act.cordon(pick(Manifests.MEMBERS)),
+                () -> Act.untaint(pick(Manifests.MEMBERS)),
+                () -> Act.setImage(pick(applications), pick(List.of("busybox:1", "busybox:2"))),
+                () ->
+                        new Act.Recover(
+                                pick(List.of(RecoveryOperation.Type.values())),
+                                pick(Manifests.MEMBERS)),
+                () ->
+                        new Act.Recover(
+                                pick(
+                                        List.of(
+                                                RecoveryOperation.Type.Drill,
+                                                RecoveryOperation.Type.Restore)),
+                                ""),
+                () ->
+                        pick(
+                                List.of(
+                                        new Act.PurgeRetainedCopies(),
+                                        Act.discard(random.nextInt(1, 4)))));
+    }
+
+    private List<Supplier<Act>> actsOfApplications() {
+        List<Supplier<Act>> acts = new ArrayList<>();
+        if (applications.contains("site")) {
+            acts.addAll(
+                    Collections.nCopies(
+                            2,
+                            () ->
+                                    Act.setImage(
+                                            "site",
+                                            pick(List.of("busybox:1", "busybox:2", "missing:1")))));
+            acts.addAll(List.of(Act.ApproveWave::new, Act.RetryRollout::new));
+        }
+        if (applications.contains("burst")) {
+            acts.add(() ->
+                    new Act.Edit(
+                            Manifests.AUTOSCALER,
+                            "/spec/metrics/0/resource/target/averageUtilization",
+                            pick(List.of("5", "90"))));
+        }
+        if (applications.contains("report")) {
+            acts.add(() -> new Act.Recreate(ResourceType.JOBS));
+        }
+        if (editsProtectedApplication) {
+            acts.add(() -> new Act.Apply("orders"));
+            acts.add(() ->
+                    pick(
+                            List.of(
+                                    Act.scale("orders", random.nextInt(3)),
+                                    new Act.DeleteProtectedClaim(pick(Manifests.MEMBERS)),
+                                    new Act.Delete(
+                                            Manifests.keyOf(pick(Manifests.of("orders")))))));
+        }
+        return acts;
     }
 
     private Act outage(int seconds) {
@@ -161,14 +241,11 @@ final class RandomActs {
                 .map(ServedKind::type)
                 .distinct()
                 .flatMap(type -> federation.leader().state().list(type, Namespace.NONE).stream())
-                .filter(object -> !definesProtectedVolume(object.key()))
+                .filter(object ->
+                        editsProtectedApplication || !definesProtectedVolume(object.key()))
                 .toList();
     }
 
-    /**
-     * The simulated volume agents know one group with one claim, which must therefore stay as it
-     * is.
-     */
     private static boolean definesProtectedVolume(ResourceKey key) {
         return key.name().equals(Manifests.PROTECTED.namespace().name())
                 || (key.name().equals(Manifests.PROTECTED.name())

@@ -29,7 +29,7 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
                                     new Act.Wait(125),
                                     new Act.BackUp());
                     return Stream.concat(
-                            opening.stream(),
+                            Stream.concat(random.opening(), opening.stream()),
                             IntStream.range(0, 2 * RANDOM_ACTS)
                                     .mapToObj(index ->
                                             index % 2 == 0 ? random.next() : random.nextWait()));

@@ -1,13 +1,20 @@
 package dev.portolan.chaos.federation;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -24,7 +31,9 @@ final class UserIntent {
         /** Pods may stop in order to start elsewhere. */
         MOVE,
         /** Pods may stop for good. */
-        STOP
+        STOP,
+        /** Pods may stop if a rollback of the disks undoes a recent edit. */
+        UNDO
     }
 
     /** An object as the operator has written it, or as it was when the operator deleted it. */
@@ -34,6 +43,10 @@ final class UserIntent {
 
     private final Map<ResourceKey, List<Written>> history = new TreeMap<>();
     private final Map<Map.Entry<String, Consent>, Duration> deadlines = new HashMap<>();
+    private final Multiset<String> surplusPods = HashMultiset.create();
+    private final Multiset<String> rollouts = HashMultiset.create();
+    private final Set<Map.Entry<ClusterName, ResourceKey>> givenUp = new HashSet<>();
+    private int protectionEnds;
     private Duration calmTime = Duration.ZERO;
     private boolean hasLostState;
 
@@ -87,5 +100,65 @@ final class UserIntent {
                         .getOrDefault(Map.entry(application, consent), Duration.ZERO)
                         .compareTo(calmTime)
                 > 0;
+    }
+
+    /**
+     * Returns every version of an object that the operator has written or deleted, oldest first.
+     */
+    List<Document> versionsOf(ResourceKey key) {
+        return history.getOrDefault(key, List.of()).stream()
+                .map(written -> written.version().content())
+                .toList();
+    }
+
+    /** A rollback of the last few writes can go unnoticed, and then has no preview. */
+    void recordRollbackOfDisks() {
+        Manifests.APPLICATIONS.stream()
+                .filter(application -> allows(application, Consent.UNDO))
+                .forEach(application -> allow(application, Consent.STOP));
+    }
+
+    /** Lets a number of pods stop, at any time. */
+    void allowScaleDown(String application, int pods) {
+        surplusPods.add(application, pods);
+    }
+
+    /** Counts a stopped pod against the scale-downs, and returns false if they are used up. */
+    boolean takeSurplusPod(String application) {
+        return surplusPods.remove(application);
+    }
+
+    /** Lets the pod template of each copy change once more, and change back. */
+    void allowRollout(String application) {
+        rollouts.add(application);
+    }
+
+    int allowedTemplateChanges(String application) {
+        return 2 * rollouts.count(application);
+    }
+
+    /** Records the request to delete one member's copy of a claim. */
+    void giveUp(ClusterName member, ResourceKey claim) {
+        givenUp.add(Map.entry(member, claim));
+    }
+
+    /** Returns true once after {@link #giveUp}. */
+    boolean takeGivenUp(ClusterName member, ResourceKey claim) {
+        return givenUp.remove(Map.entry(member, claim));
+    }
+
+    /** Records a request that takes a claim out of its volume group. */
+    void recordEndOfProtection() {
+        protectionEnds++;
+    }
+
+    int protectionEnds() {
+        return protectionEnds;
+    }
+
+    boolean hasRequestedRestore() {
+        return history.keySet().stream()
+                .filter(key -> key.type().equals(ResourceType.RECOVERY_OPERATIONS))
+                .anyMatch(key -> versionsOf(key).getLast().text("spec", "type").equals("Restore"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.chaos.federation;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
 import dev.portolan.members.agent.AgentObjects;
@@ -9,9 +10,8 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.replication.agent.SimulatedAgent;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeDrill;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -22,29 +22,23 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/**
- * The agents in the members: heartbeats, reports about peers, and the fencing simulation's volume
- * agents for the one protected application.
- */
-final class VirtualAgents implements SimulatedAgent.Environment {
-    private static final ResourceKey GROUP =
-            new ResourceKey(
-                    ResourceType.VOLUME_GROUPS, Manifests.PROTECTED.namespace(), "orders-data");
+/** The agents in the members: heartbeats, reports about peers, and the volume agents. */
+final class VirtualAgents {
+
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
     private static final Duration VOLUME_INTERVAL = Duration.ofSeconds(4);
 
     private final Map<ClusterName, VirtualMember> members = new TreeMap<>();
-    private final Map<ClusterName, SimulatedAgent> agents = new TreeMap<>();
+    private final Map<ResourceKey, VirtualVolumeGroup> groups = new TreeMap<>();
     private final FederationClock clock;
-    private final WriteLedger ledger;
+    private final UserIntent intent;
     private final RandomGenerator random;
 
-    VirtualAgents(List<VirtualMember> fleet, FederationClock clock, WriteLedger ledger, long seed) {
+    VirtualAgents(List<VirtualMember> fleet, FederationClock clock, UserIntent intent, long seed) {
         this.clock = clock;
-        this.ledger = ledger;
+        this.intent = intent;
         random = new Random(seed);
         fleet.forEach(member -> members.put(member.name, member));
     }
@@ -66,7 +60,7 @@ final class VirtualAgents implements SimulatedAgent.Environment {
         List<LatencySample> latency = new ArrayList<>();
         List<ClusterName> unreachable = new ArrayList<>();
         for (ClusterName peer : Sets.difference(members.keySet(), Set.of(member.name))) {
-            if (areConnected(member.name, peer)) {
+            if (member.reaches(members.get(peer))) {
                 latency.add(
                         new LatencySample(
                                 peer,
@@ -89,104 +83,46 @@ final class VirtualAgents implements SimulatedAgent.Environment {
     }
 
     private void runVolumeAgent(VirtualMember member) {
-        Optional<StoredObject> group = member.get(GROUP);
-        if (group.isEmpty()) {
-            agents.remove(member.name);
-            return;
+        for (StoredObject group : member.list(ResourceType.VOLUME_GROUPS)) {
+            groups.computeIfAbsent(
+                    group.key(),
+                    key ->
+                            new VirtualVolumeGroup(
+                                    key, members, clock, new WriteLedger(intent), random));
         }
-        SimulatedAgent agent =
-                agents.computeIfAbsent(member.name, name -> new SimulatedAgent(name, this, 1));
-        if (member.has(VirtualMember.Fault.POWER_OFF)) {
-            agent.restart();
-            return;
+        groups.values().forEach(group -> group.runAgent(member));
+        if (!member.has(VirtualMember.Fault.POWER_OFF)) {
+            member.list(ResourceType.VOLUME_DRILLS)
+                    .forEach(drill -> restoreForDrill(member, drill));
         }
-        VolumeGroup.Spec spec = specOf(group.get());
-        for (VolumeGroup.ClaimStorage storage : spec.storage()) {
-            var claim =
-                    new ResourceKey(ResourceType.VOLUME_CLAIMS, GROUP.namespace(), storage.claim());
-            if (spec.role() == VolumeGroup.Role.Primary && member.get(claim).isEmpty()) {
-                member.put(claim, root -> root.set("spec", storage.toClaimSpec()));
-            }
-        }
-        agent.applySpec(spec);
-        agent.tick();
-        member.update(
-                group.get(),
-                root -> root.set("status", Json.tree(agent.volumeGroup().orElseThrow().status())));
     }
 
-    private static VolumeGroup.Spec specOf(StoredObject group) {
-        return group.content().decodeCached(VolumeGroup.class, VolumeGroup::read).spec();
+    private void restoreForDrill(VirtualMember member, StoredObject stored) {
+        VolumeDrill drill = VolumeDrill.read(stored.content());
+        if (drill.status().groups().isEmpty()) {
+            var restore =
+                    new VolumeDrill.Restore(clock.instant(), Optional.of(clock.instant()), "");
+            var status =
+                    new VolumeDrill.Status(
+                            Maps.transformValues(drill.spec().groups(), _ -> restore));
+            member.update(stored, root -> root.set("status", Json.tree(status)));
+        }
     }
 
-    private boolean areConnected(ClusterName from, ClusterName to) {
-        return members.get(from).reachesPeers() && members.get(to).reachesPeers();
-    }
-
-    /** Returns the members whose write gate is open. */
+    /** Returns the members in which a write gate is open. */
     List<ClusterName> writers() {
-        return agents.keySet().stream()
-                .filter(name ->
-                        agents.get(name).isWritable()
-                                && !members.get(name).has(VirtualMember.Fault.POWER_OFF))
+        return groups.values().stream()
+                .flatMap(group -> group.writers().stream())
+                .distinct()
                 .toList();
     }
 
-    @Override
-    public long nowMillis() {
-        return clock.elapsed().toMillis();
+    /** Returns true if another member has been promoted last. */
+    boolean isFenced(ClusterName member) {
+        return groups.values().stream().anyMatch(group -> group.isFenced(member));
     }
 
-    /** The acts inject all faults, so the agents add none. */
-    @Override
-    public boolean isFaultFree() {
-        return true;
-    }
-
-    @Override
-    public RandomGenerator random() {
-        return random;
-    }
-
-    @Override
-    public void schedule(long delayMillis, Runnable action) {
-        clock.after(Duration.ofMillis(delayMillis), action);
-    }
-
-    @Override
-    public void send(ClusterName from, ClusterName to, Consumer<SimulatedAgent> delivery) {
-        schedule(
-                5,
-                () -> {
-                    if (agents.containsKey(to) && areConnected(from, to)) {
-                        // A witness reads its VolumeGroup from the API server for each vote.
-                        members.get(to)
-                                .get(GROUP)
-                                .ifPresent(group -> {
-                                    agents.get(to).applySpec(specOf(group));
-                                    delivery.accept(agents.get(to));
-                                });
-                    }
-                });
-    }
-
-    @Override
-    public void checkGates() {
-        ledger.checkWriters(writers());
-    }
-
-    @Override
-    public void onWrite(ClusterName member, long epoch, int value) {
-        ledger.recordWrite(member, epoch, value);
-    }
-
-    @Override
-    public void onSnapshot(Generation number, int writes) {
-        // The ledger compares the content at a promotion instead.
-    }
-
-    @Override
-    public void onPromotion(ClusterName member, long epoch, List<Integer> content) {
-        ledger.recordPromotion(member, epoch, content);
+    void recordStatus(ProtectedApplication.Status status) {
+        groups.values().forEach(group -> group.ledger.recordStatus(status));
     }
 }

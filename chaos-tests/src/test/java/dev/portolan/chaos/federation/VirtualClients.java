@@ -6,8 +6,13 @@ import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.members.connect.TunnelProxy;
+import dev.portolan.members.view.UsageParser;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.view.ResourceMetricsSource.MemberUsage;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.MixedOperation;
@@ -145,6 +150,29 @@ final class VirtualClients implements MemberClients {
                                     default -> throw unsupported(method);
                                 });
         return Optional.of(received);
+    }
+
+    /** Reads a member's metrics-server. The daemon's reader has a thread of its own. */
+    CompletableFuture<MemberUsage> readUsage(ClusterName name) {
+        return members.stream()
+                .filter(member -> member.name.equals(name) && member.reachesControl())
+                .findFirst()
+                .map(member ->
+                        member.api.send(
+                                "GET", URI.create("/apis/metrics.k8s.io/v1beta1/pods"), "", "", ""))
+                .map(response ->
+                        Document.parse(response.body()).items("items").stream()
+                                .map(UsageParser::podMetrics)
+                                .toList())
+                .map(pods ->
+                        CompletableFuture.completedFuture(
+                                new MemberUsage(List.of(), pods, List.of())))
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(
+                                new MemberException(
+                                        name,
+                                        MemberException.Reason.UNREACHABLE,
+                                        "connection reset")));
     }
 
     private Object informer(VirtualMember member, ResourceDefinitionContext context) {

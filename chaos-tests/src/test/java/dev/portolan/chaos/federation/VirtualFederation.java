@@ -1,21 +1,16 @@
 package dev.portolan.chaos.federation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 
 import java.nio.file.Path;
@@ -47,11 +42,11 @@ final class VirtualFederation {
     final Trace trace = new Trace(clock);
     final UserIntent intent = new UserIntent();
     final Operator operator = new Operator(this::leader, intent, trace);
+    final Commands commands = new Commands(this);
     final VirtualAgents agents;
 
     private final Random seeds;
-    private final WriteLedger ledger = new WriteLedger();
-    private final LossChecks losses = new LossChecks(members, intent, ledger, operator::get);
+    private final LossChecks losses;
     private final Map<VirtualMember, ChangeCursor> uncheckedChanges = new LinkedHashMap<>();
     private final List<Backup> backups = new ArrayList<>();
 
@@ -70,7 +65,8 @@ final class VirtualFederation {
             members.add(member);
             uncheckedChanges.put(member, new ChangeCursor(member.store::state));
         }
-        agents = new VirtualAgents(members, clock, ledger, seed);
+        agents = new VirtualAgents(members, clock, intent, seed);
+        losses = new LossChecks(members, intent, agents, operator);
         agents.start();
         elect(FederationState.empty());
         Manifests.MEMBERS.forEach(member -> play(new Act.Apply(member)));
@@ -79,6 +75,13 @@ final class VirtualFederation {
 
     VirtualLeader leader() {
         return leader;
+    }
+
+    VirtualMember member(String name) {
+        return members.stream()
+                .filter(member -> member.name.value().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     void play(Act... acts) {
@@ -102,11 +105,14 @@ final class VirtualFederation {
                     step();
                 }
             }
-            case Act.Recover recover -> operator.create(operationFor(recover));
+            case Act.Recover recover -> commands.recover(recover);
+            case Act.Command command -> commands.run(command);
             case Act.BackUp() -> backups.addFirst(new Backup(clock.instant(), leader.state()));
             case Act.Restore(int age) -> restored(age).ifPresent(this::replaceControlCluster);
-            case Act.RollBackDisks(int age) ->
-                    backup(age).map(Backup::state).ifPresent(this::replaceControlCluster);
+            case Act.RollBackDisks(int age) -> {
+                intent.recordRollbackOfDisks();
+                backup(age).map(Backup::state).ifPresent(this::replaceControlCluster);
+            }
             case Act.Approve() -> operator.approveRemovals();
             case Act.Pause() -> operator.request("paused", true);
             case Act.TakeOver() -> operator.request("takeOver", List.of(ControlState.ALL));
@@ -127,8 +133,7 @@ final class VirtualFederation {
                 elect(leader.state());
             }
             case Act.Outage(String member, VirtualMember.Fault fault, int seconds) -> {
-                members.get(Manifests.MEMBERS.indexOf(member))
-                        .suffer(fault, Duration.ofSeconds(seconds));
+                member(member).suffer(fault, Duration.ofSeconds(seconds));
                 if (fault != VirtualMember.Fault.SLOW_LISTS
                         && fault != VirtualMember.Fault.LOST_RESPONSES) {
                     intent.allowAll(Consent.MOVE);
@@ -168,22 +173,6 @@ final class VirtualFederation {
                                         .retain("name", "namespace", "labels", "annotations");
                             }));
         }
-    }
-
-    private Document operationFor(Act.Recover recover) {
-        ObjectNode operation =
-                ObjectSkeleton.of(
-                        "portolan.dev/v1alpha1",
-                        RecoveryOperation.KIND,
-                        Manifests.PROTECTED.namespace(),
-                        "at-" + clock.elapsed().toMillis());
-        operation
-                .putObject("spec")
-                .put("application", Manifests.PROTECTED.name())
-                .put("type", recover.type().name())
-                .put("target", recover.target())
-                .put("acceptDataLoss", recover.type() == RecoveryOperation.Type.Failover);
-        return Document.wrap(operation);
     }
 
     private Optional<Backup> backup(int age) {
@@ -275,9 +264,7 @@ final class VirtualFederation {
         }
         for (WatchEvent change : controlChanges.next()) {
             trace.add("control", change);
-            if (change.object().key().equals(Manifests.PROTECTED)) {
-                ledger.recordStatus(ProtectedApplication.read(change.object().content()).status());
-            }
+            losses.observeControl(change);
         }
         members.forEach(VirtualMember::step);
         uncheckedChanges.forEach((member, changes) -> {

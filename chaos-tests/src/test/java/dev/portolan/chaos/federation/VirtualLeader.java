@@ -5,11 +5,13 @@ import com.google.common.util.concurrent.MoreExecutors;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.controller.ApiTemplateWriter;
+import dev.portolan.api.controller.ScaleSubresourceClient;
 import dev.portolan.api.history.RolloutHistoryStore;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.autoscaling.AutoscalingLoop;
 import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.CommandProposer;
@@ -141,7 +143,20 @@ final class VirtualLeader implements ControlEndpoint {
         start(ports, members.controllers());
         start(
                 ports,
-                List.of(members.takeOver(new ApiTemplateWriter(api.router(), kinds::current))));
+                List.of(
+                        members.takeOver(new ApiTemplateWriter(api.router(), kinds::current)),
+                        AutoscalingLoop.of(
+                                new AutoscalingLoop.Ports(
+                                        store,
+                                        log.leadership(),
+                                        events,
+                                        new ScaleSubresourceClient(
+                                                store, api.router(), kinds::current),
+                                        members::workloads,
+                                        clients::readUsage,
+                                        MetricSource.NONE,
+                                        clock),
+                                MembersOptions.DEFAULTS.autoscalingPeriod())));
         var volumes =
                 new ReplicationControllers.Ports(
                         store,

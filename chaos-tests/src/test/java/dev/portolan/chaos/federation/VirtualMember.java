@@ -24,6 +24,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.simulator.SimulatedMetricsServer;
 import dev.portolan.simulator.cluster.BootstrapObjects;
 import dev.portolan.simulator.cluster.ControllerLoop;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
@@ -32,6 +33,7 @@ import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
 import dev.portolan.simulator.cluster.VolumePaths;
 import dev.portolan.simulator.network.CloudRegion;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,7 +106,13 @@ final class VirtualMember {
                         true,
                         clock,
                         new Random(number));
-        api = new VirtualApi(store, kinds, verbs, List.of(), clock);
+        api =
+                new VirtualApi(
+                        store,
+                        kinds,
+                        verbs,
+                        new SimulatedMetricsServer(store, clock).routes(),
+                        clock);
     }
 
     void step() {
@@ -234,5 +242,19 @@ final class VirtualMember {
                             edit.accept(object);
                             store.write(Write.create(key, Document.wrap(object)));
                         });
+    }
+
+    /** Deletes an object through the API, so that its finalizers apply. */
+    void delete(ResourceKey key) {
+        api.send(
+                "DELETE",
+                URI.create(KindRegistry.member().byType(key.type()).orElseThrow().pathOf(key)),
+                "",
+                "",
+                "");
+    }
+
+    boolean reaches(VirtualMember peer) {
+        return reachesPeers() && peer.reachesPeers();
     }
 }

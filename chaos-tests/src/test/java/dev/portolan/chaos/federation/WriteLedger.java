@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The acknowledged writes of the protected application. They have one writer, and only a reported
- * failover loses any.
+ * The acknowledged writes of one volume group. They have one writer, and only a reported failover
+ * or restore loses any.
  */
 final class WriteLedger {
     /** The targets of the failovers that a status has reported, until their promotion. */
@@ -22,12 +22,33 @@ final class WriteLedger {
     private List<Integer> acknowledged = new ArrayList<>();
     private Optional<ClusterName> writer = Optional.empty();
     private long writerEpoch;
+    private int emptyStarts;
+    private boolean hasLostVolume;
+    private final UserIntent intent;
+
+    WriteLedger(UserIntent intent) {
+        this.intent = intent;
+        emptyStarts = intent.protectionEnds();
+    }
+
+    /**
+     * Records a deleted claim, which {@link LossChecks} has judged. A restore then fills the new
+     * one.
+     */
+    void recordLostVolume() {
+        hasLostVolume = true;
+    }
+
+    private boolean mayLoseWrites(RecoveryOperation.Type type) {
+        return type == RecoveryOperation.Type.Failover
+                || (type == RecoveryOperation.Type.Restore
+                        && (hasLostVolume || intent.hasRequestedRestore()));
+    }
 
     void recordStatus(ProtectedApplication.Status status) {
         status.recovery()
                 .filter(recovery ->
-                        recovery.type() == RecoveryOperation.Type.Failover
-                                && recovery.epoch().value() > writerEpoch)
+                        mayLoseWrites(recovery.type()) && recovery.epoch().value() > writerEpoch)
                 .map(Recovery::to)
                 .ifPresent(failoverTargets::add);
     }
@@ -54,6 +75,12 @@ final class WriteLedger {
     }
 
     void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
+        if (content.isEmpty() && writer.isPresent() && emptyStarts < intent.protectionEnds()) {
+            // A new protection knows none of the earlier writes. They stay in their claim.
+            emptyStarts++;
+            acknowledged.clear();
+            writerEpoch = 0;
+        }
         if (epoch < writerEpoch) {
             return; // A stale member may promote itself, but must not write.
         }

@@ -128,3 +128,68 @@ spec:
   policyRef: orders
   workload: {apiVersion: apps/v1, kind: StatefulSet, name: orders}
   groups: [{name: data}]
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: site, namespace: apps}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: site}]
+  rollout:
+    progressDeadline: 30s
+    waves: [{name: canary, clusters: {clusterNames: [alpha]}, soak: 2s}, {name: production, approval: true}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: site, namespace: apps}
+spec:
+  replicas: 1
+  selector: {matchLabels: {app: site}}
+  template:
+    metadata: {labels: {app: site}}
+    spec:
+      containers: [{name: main, image: "busybox:1", resources: {requests: {cpu: 100m}}}]
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: burst, namespace: apps}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: burst}]
+  replicas: {mode: Divide, division: Even}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: burst, namespace: apps}
+spec:
+  replicas: 1
+  selector: {matchLabels: {app: burst}}
+  template:
+    metadata: {labels: {app: burst}}
+    spec:
+      containers: [{name: main, image: "busybox:1", resources: {requests: {cpu: 100m}}}]
+---
+# A simulated pod uses 25 % of its request, so this target leads to the maximum.
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: burst, namespace: apps}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: burst}
+  maxReplicas: 3
+  metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 5}}}]
+  behavior: {scaleDown: {stabilizationWindowSeconds: 0}}
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: report, namespace: apps}
+spec:
+  resourceSelectors: [{apiVersion: batch/v1, kind: Job, name: report}]
+  replicas: {mode: Divide}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: report, namespace: apps}
+spec:
+  template:
+    metadata: {labels: {app: report}, annotations: {simulator.portolan.dev/run-ms: "20000"}}
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, image: "busybox:1", resources: {requests: {cpu: 100m}}}]

@@ -10,6 +10,7 @@ import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * The command line's client for one member cluster. Blocking and thread-safe. A request that is
@@ -41,16 +41,19 @@ public final class ClusterClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String FIELD_MANAGER = "?fieldManager=portolan-join";
 
-    private final MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
+    private final MemberClients clients;
     private final MemberConnection connection;
     private final Optional<String> serverName;
 
-    private ClusterClient(
+    /** Takes ownership of a client and of its source. */
+    public ClusterClient(
             ClusterName name,
             Optional<String> serverName,
-            Function<MemberClientFactory, KubernetesClient> open) {
+            MemberClients clients,
+            KubernetesClient client) {
         this.serverName = serverName;
-        connection = new MemberConnection(name, open.apply(clients), TIMEOUT);
+        this.clients = clients;
+        connection = new MemberConnection(name, client, TIMEOUT);
     }
 
     /**
@@ -67,14 +70,17 @@ public final class ClusterClient implements AutoCloseable {
         UserKubeconfig config =
                 UserKubeconfig.find(file.toString(), context.orElse(""), System.getenv());
         KubernetesClientSettings settings = config.clientSettings();
-        return new ClusterClient(name, config.serverName(), clients -> clients.open(settings));
+        var clients = new MemberClientFactory(TIMEOUT);
+        return new ClusterClient(name, config.serverName(), clients, clients.open(settings));
     }
 
     static ClusterClient fromSecret(ClusterName name, MemberAccess access) {
+        var clients = new MemberClientFactory(TIMEOUT);
         return new ClusterClient(
                 name,
                 access.credentials().serverName(),
-                clients -> clients.open(access.endpoint(), access.credentials()));
+                clients,
+                clients.open(access.endpoint(), access.credentials()));
     }
 
     public MemberConnection connection() {

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * The cleanup of {@code portolan unjoin}, which removes a federation's objects and agent from a
  * cluster. Every step is idempotent.
  */
-record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<String> progress) {
+public record MemberCleanup(
+        ClusterClient cluster, String federationUid, Consumer<String> progress) {
     /** Types whose deletion would destroy data, or objects that Portolan does not own. */
     private static final Set<ResourceType> NEVER_DELETED =
             Set.of(
@@ -76,7 +77,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
      * @param orphan true to keep the users' objects, and delete only those that Portolan generated,
      *     such as the Services of imports
      */
-    void releaseObjects(boolean orphan) {
+    public void releaseObjects(boolean orphan) {
         int deleted = 0;
         int retained = 0;
         for (ApiCatalog.Resource resource :

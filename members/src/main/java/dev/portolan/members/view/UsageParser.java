@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Parses the objects of {@code metrics.k8s.io/v1beta1} and of the kubelet's summary API. Pure. */
-final class UsageParser {
+public final class UsageParser {
 
     /** The usual interval between a kubelet's samples. */
     private static final Duration KUBELET_WINDOW = Duration.ofSeconds(15);
@@ -30,7 +30,7 @@ final class UsageParser {
                 quantities(item.path("usage")));
     }
 
-    static PodUsage podMetrics(JsonNode item) {
+    public static PodUsage podMetrics(JsonNode item) {
         Map<String, Usage> containers = new TreeMap<>();
         for (JsonNode container : item.path("containers")) {
             containers.put(container.path("name").asText(), quantities(container.path("usage")));

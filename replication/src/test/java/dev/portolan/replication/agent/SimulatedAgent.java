@@ -1,7 +1,6 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A volume agent for the fencing simulation: the real {@link EpochLedger}, {@link WriteFence},
@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  * peers. Each grant of that role has a higher epoch, the fencing token.
  */
 public final class SimulatedAgent {
-    private static final GroupName GROUP = GroupName.parse("shop/orders/data");
+
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
 
@@ -67,6 +67,7 @@ public final class SimulatedAgent {
     private record Snapshot(GenerationId id, long timeMillis, List<Integer> content) {}
 
     private final ClusterName self;
+    private final GroupName group;
     private final Environment environment;
     private final double clockRate;
     private final TreeMap<GenerationId, Snapshot> generations = new TreeMap<>();
@@ -85,16 +86,21 @@ public final class SimulatedAgent {
     /** The fence of the previous process, whose lease the watchdog still enforces. */
     private Optional<WriteFence> watchdogFence = Optional.empty();
 
+    /** The snapshot that a running Restore has chosen, which retention spares. */
+    private Optional<Snapshot> prepared = Optional.empty();
+
     private int incarnation;
     private long nextWitnessRequestMillis;
     private Optional<GenerationId> lastSent = Optional.empty();
     private long lastSnapshotMillis = -SNAPSHOT_INTERVAL_MILLIS;
 
-    public SimulatedAgent(ClusterName self, Environment environment, double clockRate) {
+    public SimulatedAgent(
+            ClusterName self, GroupName group, Environment environment, double clockRate) {
         this.self = self;
+        this.group = group;
         this.environment = environment;
         this.clockRate = clockRate;
-        fence = WriteFence.closed(EpochLedger.initial("shop/orders/data", new Namespace("shop")));
+        fence = WriteFence.closed(EpochLedger.initial(group.toString(), group.namespace()));
     }
 
     /** Stores a spec in the member's API. The agent reads it at its next tick. */
@@ -103,8 +109,8 @@ public final class SimulatedAgent {
     }
 
     public Optional<VolumeGroup> volumeGroup() {
-        return storedSpec.map(
-                spec -> new VolumeGroup(GROUP.namespace(), "orders-data", spec, status));
+        return storedSpec.map(spec ->
+                new VolumeGroup(group.namespace(), VolumeGroup.objectName(group), spec, status));
     }
 
     public void setApiServerUp(boolean up) {
@@ -218,6 +224,7 @@ public final class SimulatedAgent {
 
     private void runNextAction(VolumeGroup.Spec spec) {
         Generation floor = spec.promote().orElse(Generation.NONE);
+        prepared = spec.rollback().flatMap(wanted -> find(wanted.generation()));
         Optional<Rollback> rollback =
                 spec.rollback().filter(wanted -> wanted.stage() == Rollback.Stage.Apply);
         if (rollback.isPresent()
@@ -276,9 +283,13 @@ public final class SimulatedAgent {
     }
 
     private Optional<Snapshot> find(Generation number) {
-        return generations.descendingMap().values().stream()
-                .filter(snapshot -> snapshot.id().number().equals(number))
-                .findFirst();
+        return retained().filter(snapshot -> snapshot.id().number().equals(number)).findFirst();
+    }
+
+    private Stream<Snapshot> retained() {
+        return Stream.concat(
+                generations.descendingMap().values().stream(),
+                prepared.filter(snapshot -> !generations.containsKey(snapshot.id())).stream());
     }
 
     private void restore(Snapshot snapshot) {
@@ -345,7 +356,7 @@ public final class SimulatedAgent {
             return;
         }
         lastSent = Optional.of(snapshot.id());
-        var hello = new TransferHello(GROUP, ledger().epochSeen(), self, snapshot.id());
+        var hello = new TransferHello(group, ledger().epochSeen(), self, snapshot.id());
         for (VolumeGroup.Target target : spec.sendTo()) {
             environment.send(
                     self,
@@ -393,7 +404,7 @@ public final class SimulatedAgent {
 
     private void vote(ClusterName primary, Epoch epoch, Consumer<WitnessVote> count) {
         if (apiServerUp) {
-            WitnessVote vote = WitnessVote.cast(volumeGroup(), GROUP, primary, epoch);
+            WitnessVote vote = WitnessVote.cast(volumeGroup(), group, primary, epoch);
             environment.send(self, primary, peer -> peer.whenRunning(() -> count.accept(vote)));
         }
     }
@@ -426,14 +437,15 @@ public final class SimulatedAgent {
                                         observedSpec.orElseThrow().trial(), "", false))
                         .withRetained(
                                 new RestorePoint.Report(
-                                        generations.descendingMap().values().stream()
+                                        retained()
                                                 .map(snapshot ->
                                                         new RestorePoint(
                                                                 snapshot.id().number(),
                                                                 START.plusMillis(
                                                                         snapshot.timeMillis())))
                                                 .toList(),
-                                        Generation.NONE,
+                                        prepared.map(snapshot -> snapshot.id().number())
+                                                .orElse(Generation.NONE),
                                         List.of()));
         return newest.map(snapshot ->
                         fencing.withGeneration(

@@ -2,6 +2,7 @@ package dev.portolan.replication.simulation;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.agent.SimulatedAgent;
 
 import java.util.ArrayList;
@@ -45,7 +46,9 @@ final class SimulatedAgentFleet {
      * @param clockRate the speed of its clock relative to virtual time
      */
     SimulatedAgent join(ClusterName member, double clockRate) {
-        var agent = new SimulatedAgent(member, environment, clockRate);
+        var agent =
+                new SimulatedAgent(
+                        member, GroupName.parse("shop/orders/data"), environment, clockRate);
         agents.put(member, agent);
         clusters.put(member, FencingFixture.member(member, true, true, -10_000));
         lastResponseMillis.put(member, 0L);
