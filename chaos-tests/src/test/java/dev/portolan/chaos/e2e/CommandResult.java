@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.List;
 
 /** The exit code and output of a finished process. */
-record CommandResult(List<String> command, int exitCode, String out, String err) {
+public record CommandResult(List<String> command, int exitCode, String out, String err) {
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     /** Runs a command with {@code input} as its standard input, and waits for it to exit. */
-    static CommandResult run(List<String> command, String input) {
+    public static CommandResult run(List<String> command, String input) {
         try {
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);
             Path out = Files.createTempFile("e2e", ".out");
@@ -45,7 +45,7 @@ record CommandResult(List<String> command, int exitCode, String out, String err)
     }
 
     /** Returns the stripped standard output, and fails the test unless the exit code is 0. */
-    String success() {
+    public String success() {
         assertThat(exitCode).as("%s printed:%n%s%s", String.join(" ", command), out, err).isZero();
         return out.strip();
     }

@@ -62,7 +62,7 @@ final class Commands {
                                     .distinct()
                                     .toList());
             case Act.DeleteStrays(String member, boolean byName) ->
-                    deleteStrays(new ClusterName(member), byName);
+                    operator.deleteStrays(new ClusterName(member), byName);
             case Act.Rebalance() -> create("Rebalance", Namespace.NONE, Map.of());
             case Act.ApproveWave() ->
                     rollout()
@@ -205,12 +205,6 @@ final class Commands {
 
     static boolean isManaged(StoredObject copy) {
         return copy.content().labels().containsKey(ManagedMetadata.FEDERATION);
-    }
-
-    private void deleteStrays(ClusterName member, boolean byName) {
-        operator.straysIn(member).stream()
-                .filter(stray -> byName || !(stray.hasTemplate() || stray.key().type().holdsData()))
-                .forEach(stray -> operator.deleteStray(member, stray.template()));
     }
 
     private Optional<Rollout.Status> rollout() {

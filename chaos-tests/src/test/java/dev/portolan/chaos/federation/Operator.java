@@ -172,6 +172,12 @@ final class Operator {
         }
     }
 
+    void deleteStrays(ClusterName member, boolean byName) {
+        straysIn(member).stream()
+                .filter(stray -> byName || !(stray.hasTemplate() || stray.key().type().holdsData()))
+                .forEach(stray -> deleteStray(member, stray.template()));
+    }
+
     void approveRemovals() {
         for (StoredObject stored : leader.get().list(ResourceType.PLACEMENTS, Namespace.NONE)) {
             Placement placement = Placement.read(stored.content());
@@ -210,7 +216,7 @@ final class Operator {
     }
 
     /** Returns true if the request was accepted. */
-    private boolean send(String method, String path, Document body) {
+    boolean send(String method, String path, Document body) {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
         ApiResponse.Buffered response =
                 leader.get()

@@ -45,7 +45,7 @@ final class RandomActs {
                     "Retain",
                     "Deployment",
                     "apps/v1");
-    private static final List<String> GENERATED_NAMES = List.of("first", "second");
+    static final List<String> GENERATED_NAMES = List.of("first", "second");
     private static final Set<String> SERVER_FIELDS =
             Set.of("apiVersion", "kind", "metadata", "status");
     private static final int MAX_DEPTH = 6;

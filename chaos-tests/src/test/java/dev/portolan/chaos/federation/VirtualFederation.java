@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A whole federation on the calling thread, in virtual time. It plays {@link Act}s, and throws a
@@ -41,7 +42,7 @@ final class VirtualFederation {
     final FederationClock clock = new FederationClock();
     final Trace trace = new Trace(clock);
     final UserIntent intent = new UserIntent();
-    final Operator operator = new Operator(this::leader, intent, trace);
+    final Operator operator = new Operator(this::endpoint, intent, trace);
     final Commands commands = new Commands(this);
     final VirtualAgents agents;
 
@@ -53,6 +54,7 @@ final class VirtualFederation {
     /** The leader, unless there is no quorum, and any deposed or rehearsing ones. */
     private final List<VirtualLeader> running = new ArrayList<>();
 
+    private UnaryOperator<ControlEndpoint> interceptor = UnaryOperator.identity();
     private VirtualLeader leader;
     private ChangeCursor controlChanges;
 
@@ -71,6 +73,15 @@ final class VirtualFederation {
         elect(FederationState.empty());
         Manifests.MEMBERS.forEach(member -> play(new Act.Apply(member)));
         advance(Duration.ofSeconds(5));
+    }
+
+    /** Puts a decorator between the operator and each leader. */
+    void interceptRequests(UnaryOperator<ControlEndpoint> decorator) {
+        interceptor = decorator;
+    }
+
+    private ControlEndpoint endpoint() {
+        return interceptor.apply(leader);
     }
 
     VirtualLeader leader() {
