@@ -7,6 +7,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.RecoveryOperation;
 
+import java.util.List;
+
 /**
  * One thing that the operator does, or that happens to the federation. Any list of acts is a valid
  * story: an act whose object or backup is missing does nothing.
@@ -16,6 +18,9 @@ sealed interface Act {
     record Apply(String name) implements Act {}
 
     record Create(Document object) implements Act {}
+
+    /** Creates or replaces an object. */
+    record Put(Document object) implements Act {}
 
     /** Sets the field at a JSON pointer. The value {@code null} removes it. */
     record Edit(ResourceKey key, String pointer, String json) implements Act {}
@@ -99,6 +104,27 @@ sealed interface Act {
 
     /** Deletes the protected application's first claim in a member, and the pod that holds it. */
     record DeleteProtectedClaim(String member) implements Command {}
+
+    /** An act that {@link FleetChanges} performs. */
+    sealed interface FleetChange extends Act {}
+
+    /** Joins a new member, or replaces the nodes of one. Each number is a node's cores. */
+    record Join(String member, String provider, List<Integer> nodes) implements FleetChange {}
+
+    record AddNode(String member, int cores) implements FleetChange {}
+
+    /** Removes a node with its pods, unless it is the last. */
+    record LoseNode(String member) implements FleetChange {}
+
+    /** Starts or stops a pod that Portolan does not manage, and that requests one core. */
+    record ToggleForeignPod(String member) implements FleetChange {}
+
+    /** Deletes all Deployments in a member. */
+    record Wipe(String member) implements FleetChange {}
+
+    record SetLatency(String member, int millis) implements FleetChange {}
+
+    record SetSchedulingFaults(List<SchedulingFaults.Kind> kinds) implements FleetChange {}
 
     static Act scale(String application, int replicas) {
         return new Edit(

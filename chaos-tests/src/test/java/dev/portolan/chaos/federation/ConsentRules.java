@@ -127,8 +127,11 @@ final class ConsentRules {
         return fields;
     }
 
+    /** Returns the annotations that instruct Portolan. The server itself counts the revisions. */
     private static Map<String, String> ownAnnotations(Document object) {
-        return Maps.filterKeys(object.annotations(), name -> name.startsWith("portolan.dev/"));
+        return Maps.filterKeys(
+                object.annotations(),
+                name -> name.startsWith("portolan.dev/") && !name.endsWith("revision"));
     }
 
     private void editWorkload(String field, Document before, Document after) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,28 @@ final class InvariantsTest {
 
         assertThatThrownBy(() -> federation.play(new Act.Wait(1)))
                 .hasMessageStartingWith(invariant);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/spec/replicas, 1",
+        "/spec/minReadySeconds, 1",
+        "/spec/template/spec/containers/0/image, '\"busybox:2\"'"
+    })
+    @Tag("long")
+    void anEditExcusesNoFurtherPod(String pointer, String value) {
+        var federation = new VirtualFederation(1, directory);
+        federation.play(
+                new Act.Apply("queue"),
+                new Act.Wait(125),
+                new Act.Edit(Manifests.workload("queue"), pointer, value),
+                new Act.Wait(20));
+
+        federation.members.forEach(member ->
+                member.delete(new ResourceKey(ResourceType.PODS, Manifests.APPS, "queue-0")));
+
+        assertThatThrownBy(() -> federation.play(new Act.Wait(1)))
+                .hasMessageStartingWith("PODS_RUN");
     }
 
     @Test

@@ -60,7 +60,7 @@ final class Manifests {
     /** Returns the objects of a member or an application, in the order in which to apply them. */
     static List<Document> of(String name) {
         if (MEMBERS.contains(name)) {
-            return member(name);
+            return member(name, MEMBERS.indexOf(name) + 1);
         }
         List<Document> objects =
                 OBJECTS.stream().filter(object -> object.name().equals(name)).toList();
@@ -74,7 +74,7 @@ final class Manifests {
         return Stream.concat(Stream.of(namespace), objects.stream()).toList();
     }
 
-    private static List<Document> member(String name) {
+    static List<Document> member(String name, int number) {
         return KubectlApply.read(
                 name,
                 """
@@ -93,7 +93,7 @@ final class Manifests {
                   volumeGateImage: portolan:1
                   gateway: {address: 192.0.2.%2$d, port: 8080}
                 """
-                        .formatted(name, MEMBERS.indexOf(name) + 1));
+                        .formatted(name, number));
     }
 
     /** Returns the namespaced objects of all applications. */

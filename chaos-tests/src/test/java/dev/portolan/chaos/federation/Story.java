@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,8 +41,29 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
         return run(seed, directory, _ -> acts.stream());
     }
 
+    /** Plays acts with many workloads that compete for capacity, and checks where they end up. */
+    static Story ofPlacement(long seed, Path directory, List<Act> acts) {
+        return run(
+                seed,
+                directory,
+                _ -> acts.stream(),
+                (federation, _) -> PlacementConvergence.check(federation));
+    }
+
     private static Story run(
             long seed, Path directory, Function<VirtualFederation, Stream<Act>> acts) {
+        return run(
+                seed,
+                directory,
+                acts,
+                (federation, played) -> new Convergence(federation).check(played));
+    }
+
+    private static Story run(
+            long seed,
+            Path directory,
+            Function<VirtualFederation, Stream<Act>> acts,
+            BiConsumer<VirtualFederation, List<Act>> ending) {
         var federation = new VirtualFederation(seed, directory);
         List<Act> played = new ArrayList<>();
         try {
@@ -50,7 +72,7 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
                         played.add(act);
                         federation.play(act);
                     });
-            new Convergence(federation).check(played);
+            ending.accept(federation, played);
             return new Story(seed, played, Optional.empty(), federation.trace.digest());
         } catch (Violation violation) {
             return new Story(seed, played, Optional.of(violation), federation.trace.digest());

@@ -36,18 +36,16 @@ final class VirtualAgents {
     private final UserIntent intent;
     private final RandomGenerator random;
 
-    VirtualAgents(List<VirtualMember> fleet, FederationClock clock, UserIntent intent, long seed) {
+    VirtualAgents(FederationClock clock, UserIntent intent, long seed) {
         this.clock = clock;
         this.intent = intent;
         random = new Random(seed);
-        fleet.forEach(member -> members.put(member.name, member));
     }
 
-    void start() {
-        for (VirtualMember member : members.values()) {
-            clock.every(HEARTBEAT_INTERVAL, () -> report(member));
-            clock.every(VOLUME_INTERVAL, () -> runVolumeAgent(member));
-        }
+    void start(VirtualMember member) {
+        members.put(member.name, member);
+        clock.every(HEARTBEAT_INTERVAL, () -> report(member));
+        clock.every(VOLUME_INTERVAL, () -> runVolumeAgent(member));
     }
 
     private void report(VirtualMember member) {
@@ -61,11 +59,12 @@ final class VirtualAgents {
         List<ClusterName> unreachable = new ArrayList<>();
         for (ClusterName peer : Sets.difference(members.keySet(), Set.of(member.name))) {
             if (member.reaches(members.get(peer))) {
+                int millis = member.latencyMillis + members.get(peer).latencyMillis;
                 latency.add(
                         new LatencySample(
                                 peer,
-                                10,
-                                10,
+                                millis,
+                                millis,
                                 100,
                                 clock.instant().truncatedTo(ChronoUnit.MINUTES)));
             } else {

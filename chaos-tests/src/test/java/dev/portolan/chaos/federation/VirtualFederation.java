@@ -45,8 +45,12 @@ final class VirtualFederation {
     final Operator operator = new Operator(this::endpoint, intent, trace);
     final Commands commands = new Commands(this);
     final VirtualAgents agents;
+    final SchedulingFaults schedulingFaults;
+    final PlacementChecks placements = new PlacementChecks(this);
 
     private final Random seeds;
+    private final FleetChanges fleet = new FleetChanges(this);
+    private final Path directory;
     private final LossChecks losses;
     private final Map<VirtualMember, ChangeCursor> uncheckedChanges = new LinkedHashMap<>();
     private final List<Backup> backups = new ArrayList<>();
@@ -61,15 +65,11 @@ final class VirtualFederation {
     /** Starts a federation whose members have joined, and have no application yet. */
     VirtualFederation(long seed, Path directory) {
         seeds = new Random(seed);
-        for (String name : Manifests.MEMBERS) {
-            var member =
-                    new VirtualMember(new ClusterName(name), members.size() + 1, clock, directory);
-            members.add(member);
-            uncheckedChanges.put(member, new ChangeCursor(member.store::state));
-        }
-        agents = new VirtualAgents(members, clock, intent, seed);
+        this.directory = directory;
+        schedulingFaults = new SchedulingFaults(clock, seed);
+        agents = new VirtualAgents(clock, intent, seed);
         losses = new LossChecks(members, intent, agents, operator);
-        agents.start();
+        Manifests.MEMBERS.forEach(this::startMember);
         elect(FederationState.empty());
         Manifests.MEMBERS.forEach(member -> play(new Act.Apply(member)));
         advance(Duration.ofSeconds(5));
@@ -84,15 +84,24 @@ final class VirtualFederation {
         return interceptor.apply(leader);
     }
 
+    /** Starts a cluster and its agents. It is a member once it has a MemberCluster. */
+    void startMember(String name) {
+        var member = new VirtualMember(new ClusterName(name), members.size() + 1, clock, directory);
+        members.add(member);
+        uncheckedChanges.put(member, new ChangeCursor(member.store::state));
+        agents.start(member);
+    }
+
     VirtualLeader leader() {
         return leader;
     }
 
     VirtualMember member(String name) {
-        return members.stream()
-                .filter(member -> member.name.value().equals(name))
-                .findFirst()
-                .orElseThrow();
+        return findMember(name).orElseThrow();
+    }
+
+    Optional<VirtualMember> findMember(String name) {
+        return members.stream().filter(member -> member.name.value().equals(name)).findFirst();
     }
 
     void play(Act... acts) {
@@ -117,6 +126,8 @@ final class VirtualFederation {
                 }
             }
             case Act.Recover recover -> commands.recover(recover);
+            case Act.FleetChange change -> fleet.make(change);
+            case Act.Put(Document object) -> operator.apply(object);
             case Act.Command command -> commands.run(command);
             case Act.BackUp() -> backups.addFirst(new Backup(clock.instant(), leader.state()));
             case Act.Restore(int age) -> restored(age).ifPresent(this::replaceControlCluster);
@@ -144,7 +155,8 @@ final class VirtualFederation {
                 elect(leader.state());
             }
             case Act.Outage(String member, VirtualMember.Fault fault, int seconds) -> {
-                member(member).suffer(fault, Duration.ofSeconds(seconds));
+                findMember(member)
+                        .ifPresent(found -> found.suffer(fault, Duration.ofSeconds(seconds)));
                 if (fault != VirtualMember.Fault.SLOW_LISTS
                         && fault != VirtualMember.Fault.LOST_RESPONSES) {
                     intent.allowAll(Consent.MOVE);
@@ -213,7 +225,12 @@ final class VirtualFederation {
         long seed = seeds.nextLong();
         var node =
                 new VirtualLeader(
-                        state, new VirtualClients(members, seed, writes), events, clock, seed);
+                        state,
+                        new VirtualClients(members, seed, writes),
+                        events,
+                        schedulingFaults,
+                        clock,
+                        seed);
         running.add(node);
         return node;
     }
@@ -224,6 +241,7 @@ final class VirtualFederation {
 
     private void checkWrite(VirtualMember member, WatchEvent change) {
         trace.add("write " + member.name, change);
+        placements.checkWrite(member, change);
         ResourceKey key = change.object().key();
         if (leader.control().isStale()
                 && (Manifests.WORKLOAD_TYPES.contains(key.type())
@@ -276,6 +294,7 @@ final class VirtualFederation {
         for (WatchEvent change : controlChanges.next()) {
             trace.add("control", change);
             losses.observeControl(change);
+            placements.checkDecision(change);
         }
         members.forEach(VirtualMember::step);
         uncheckedChanges.forEach((member, changes) -> {

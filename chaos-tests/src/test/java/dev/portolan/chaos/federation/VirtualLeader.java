@@ -76,6 +76,7 @@ final class VirtualLeader implements ControlEndpoint {
             FederationState state,
             VirtualClients clients,
             EventSink events,
+            SchedulingFaults faults,
             FederationClock clock,
             long seed) {
         this.clients = clients;
@@ -83,7 +84,7 @@ final class VirtualLeader implements ControlEndpoint {
         local = new LocalState(state);
         // The log never asks for a snapshot.
         var replica = new StateMachineReplica(local, null);
-        log = new VirtualLog(replica, new Term(state.term().value() + 1));
+        log = new VirtualLog(replica, new Term(state.term().value() + 1), faults);
         var proposer = new CommandProposer(log, replica, "node", TIMEOUT);
         var store = new ReplicatedStore(log, local, proposer, TIMEOUT);
         var coordinator = new ReplicatedCoordinator(store, proposer);
@@ -119,7 +120,7 @@ final class VirtualLeader implements ControlEndpoint {
         api = new VirtualApi(clientStore, kinds, verbs, List.of(), clock);
 
         var ports = new ControllerRuntime.Ports(store, log.leadership(), events);
-        var scheduler = new VirtualScheduler(ports, this::state, coordinator, clock);
+        var scheduler = new VirtualScheduler(ports, this::state, coordinator, faults, clock);
         start(
                 ports,
                 List.of(

@@ -16,10 +16,12 @@ import java.time.Duration;
 final class VirtualLog implements CommandLog {
     private final StateMachineReplica replica;
     private final Term term;
+    private final SchedulingFaults faults;
     private long index;
     private boolean closed;
 
-    VirtualLog(StateMachineReplica replica, Term term) {
+    VirtualLog(StateMachineReplica replica, Term term, SchedulingFaults faults) {
+        this.faults = faults;
         this.replica = replica;
         this.term = term;
     }
@@ -28,6 +30,11 @@ final class VirtualLog implements CommandLog {
     public LogIndex propose(byte[] command, Duration timeout) {
         requireQuorum();
         replica.apply(new LogIndex(++index), term, command);
+        faults.defers(
+                SchedulingFaults.Kind.REQUESTS_REPEATED,
+                () -> {
+                    replica.apply(new LogIndex(++index), term, command);
+                });
         return new LogIndex(index);
     }
 

@@ -66,6 +66,9 @@ final class VirtualMember {
     final InMemoryStore store = new InMemoryStore();
     final VirtualApi api;
 
+    /** This member's part of the round-trip time to each peer. */
+    int latencyMillis = 5;
+
     private final FederationClock clock;
     private final ControllerLoop controllers;
     private final ChangeCursor changes = new ChangeCursor(store::state);

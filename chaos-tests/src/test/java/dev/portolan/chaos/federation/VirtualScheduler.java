@@ -17,11 +17,12 @@ import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.SchedulingEffectRunner;
 import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.step.SchedulingStep;
 
@@ -33,30 +34,40 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The scheduling loop and its effect runner, as a reconciler with one key. */
+/**
+ * The scheduling loop and its effect runner, as a reconciler with one key. The daemon has a driver
+ * instead, because followers run the loop too, to answer dry runs, and a reconciler lives only on
+ * the leader.
+ */
 final class VirtualScheduler implements Reconciler<ResourceKey>, PlacementPreview {
     private static final ResourceKey KEY =
             ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
 
-    private final SchedulingLoop loop = new SchedulingLoop(Scheduler.standard());
+    private final SchedulingLoop loop;
+    private final SchedulingFaults faults;
     private final List<SchedulingInput> inputs = new ArrayList<>();
     private final SchedulingEffectRunner runner;
     private final ChangeCursor changes;
     private final Leadership leadership;
     private final InstantSource clock;
+    private Runnable wake = () -> {};
+    private boolean isDeliveryLate;
     private Optional<Term> term = Optional.empty();
 
     VirtualScheduler(
             ControllerRuntime.Ports ports,
             Supplier<FederationState> states,
             PlanCommitter committer,
+            SchedulingFaults faults,
             InstantSource clock) {
         this.clock = clock;
+        this.faults = faults;
+        loop = new SchedulingLoop(faults.decider);
         leadership = ports.leadership();
         runner =
                 new SchedulingEffectRunner(
                         ports.store(),
-                        committer,
+                        commit -> faults.commit(commit, committer, ports.store()),
                         leadership,
                         ports.events(),
                         PlacementPluginClient.none(),
@@ -92,14 +103,20 @@ final class VirtualScheduler implements Reconciler<ResourceKey>, PlacementPrevie
             term = leadership.leaderTerm();
             inputs.add(new SchedulingInput.LeadershipChanged(term));
         }
-        List<WatchEvent> events = changes.next();
+        List<WatchEvent> events = nextEvents();
         inputs.add(
                 events.isEmpty()
                         ? new SchedulingInput.TimerFired()
                         : new SchedulingInput.Changed(events));
         SchedulingStep step = step();
         inputs.clear();
-        runner.run(step.effects(), inputs::add);
+        for (SchedulingEffect effect : step.effects()) {
+            if (!faults.defers(
+                    SchedulingFaults.Kind.REQUESTS_LATE,
+                    () -> runner.run(List.of(effect), this::deliver))) {
+                runner.run(List.of(effect), inputs::add);
+            }
+        }
         if (!inputs.isEmpty()) {
             return ReconcileResult.after(FederationClock.STEP);
         }
@@ -110,6 +127,35 @@ final class VirtualScheduler implements Reconciler<ResourceKey>, PlacementPrevie
                                         FederationClock.STEP,
                                         Duration.between(clock.instant(), at))))
                 .orElse(ReconcileResult.DONE);
+    }
+
+    @Override
+    public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+        wake = () -> enqueue.accept(KEY);
+        return List.of();
+    }
+
+    private List<WatchEvent> nextEvents() {
+        isDeliveryLate =
+                isDeliveryLate
+                        || faults.defers(
+                                SchedulingFaults.Kind.DELIVERY_LATE,
+                                () -> {
+                                    isDeliveryLate = false;
+                                    wake.run();
+                                });
+        List<WatchEvent> events = isDeliveryLate ? List.of() : changes.next();
+        if (!events.isEmpty()) {
+            faults.defers(
+                    SchedulingFaults.Kind.DELIVERY_REPEATED,
+                    () -> deliver(new SchedulingInput.Changed(events)));
+        }
+        return events;
+    }
+
+    private void deliver(SchedulingInput input) {
+        inputs.add(input);
+        wake.run();
     }
 
     private SchedulingStep step() {

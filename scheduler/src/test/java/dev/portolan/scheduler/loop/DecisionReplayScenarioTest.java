@@ -1,4 +1,4 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.scheduler.loop;
 
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
@@ -7,26 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RetentionLimits;
-import dev.portolan.control.store.state.StateTransition;
 import dev.portolan.control.store.state.StoreCommand;
-import dev.portolan.control.store.state.StoreResult;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.scheduler.Scheduler;
-import dev.portolan.scheduler.loop.SchedulingLoop;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 
 import org.junit.jupiter.api.Tag;
@@ -35,11 +29,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -50,11 +41,8 @@ import java.util.Random;
 @Tag("long")
 final class DecisionReplayScenarioTest {
     private static final Namespace SHOP = new Namespace("shop");
-    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final int WORKLOADS = 30;
 
-    private FederationState state =
-            FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(100_000));
+    private static final int WORKLOADS = 30;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
@@ -94,8 +82,14 @@ final class DecisionReplayScenarioTest {
                             new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, deployment.name()),
                             deployment));
         }
-        state = state.apply(new StoreCommand.Transact(writes)).next();
-        placeAll();
+        StoreState state =
+                new SchedulingLoopHarness(
+                                Scheduler.standard(),
+                                FederationState.empty(
+                                                RetentionLimits.INITIAL.withHistoryChanges(100_000))
+                                        .apply(new StoreCommand.Transact(writes))
+                                        .next())
+                        .state();
 
         DecisionReplayer replay = new DecisionReplayer(Scheduler.standard(), () -> state);
         List<Placement> placements =
@@ -109,30 +103,6 @@ final class DecisionReplayScenarioTest {
                                 .as("%s, %s", placement.name(), placement.status().reason())
                                 .map(Plan::clusters)
                                 .contains(placement.spec().clusters()));
-    }
-
-    /** Runs the scheduling loop on the stored state until it is idle, as a new leader would. */
-    private void placeAll() {
-        SchedulingLoop loop = new SchedulingLoop(Scheduler.standard());
-        List<StoredObject> objects = new ArrayList<>();
-        state.types().forEach(type -> objects.addAll(state.list(type, Namespace.NONE)));
-        ArrayDeque<SchedulingInput> inputs = new ArrayDeque<>();
-        inputs.add(new SchedulingInput.Listed(state.revision(), objects));
-        inputs.add(new SchedulingInput.LeadershipChanged(Optional.of(new Term(1))));
-        while (!inputs.isEmpty()) {
-            for (SchedulingEffect effect : loop.step(List.of(inputs.remove()), NOW).effects()) {
-                if (effect instanceof SchedulingEffect.Commit commit) {
-                    StateTransition stateTransition =
-                            state.apply(new StoreCommand.CommitPlan(commit.commit()));
-                    state = stateTransition.next();
-                    inputs.add(new SchedulingInput.Changed(stateTransition.events()));
-                    inputs.add(
-                            new SchedulingInput.CommitCompleted(
-                                    commit,
-                                    ((StoreResult.PlanResult) stateTransition.result()).outcome()));
-                }
-            }
-        }
     }
 
     private static Document deployment(String name, Random random) {

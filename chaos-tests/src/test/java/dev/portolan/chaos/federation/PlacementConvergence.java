@@ -1,7 +1,7 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.chaos.federation;
 
-import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
@@ -10,57 +10,87 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.WorkloadRef;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The liveness checks on the state after a long quiet period: every replica that fits is placed,
  * replicas have left ineligible members unless no other member has capacity, and no placement is
- * orphaned. Node capacity is read from the member models, not from their reported status.
+ * orphaned. Node capacity is read from the members' nodes, not from their reported status.
  */
-final class ConvergenceChecks {
-    private final FederationState state;
-    private final FleetModel fleet;
-    private final ParsedObjectCache objectCache;
-    private final SafetyInvariants invariants;
+final class PlacementConvergence {
+    /** Longer than every timer of placement: tolerations, retries and heartbeats. */
+    private static final Duration SETTLE_TIME = Duration.ofMinutes(6);
 
-    ConvergenceChecks(
-            FederationState state,
-            FleetModel fleet,
-            ParsedObjectCache objectCache,
-            SafetyInvariants invariants) {
-        this.state = state;
-        this.fleet = fleet;
-        this.objectCache = objectCache;
-        this.invariants = invariants;
+    private static final int MAX_APPROVALS = 3;
+
+    private final VirtualFederation federation;
+    private final StateAtRevision state;
+    private final List<String> problems = new ArrayList<>();
+
+    private PlacementConvergence(VirtualFederation federation) {
+        this.federation = federation;
+        state = StateAtRevision.latest(federation.leader().state());
     }
 
-    void check() {
+    /** Ends the scheduling faults, approves what waits, and checks that nothing moves any more. */
+    static void check(VirtualFederation federation) {
+        federation.schedulingFaults.enableOnly(List.of());
+        for (int round = 0;
+                round == 0 || (round < MAX_APPROVALS && awaitsApproval(federation));
+                round++) {
+            federation.play(new Act.Approve());
+            federation.advance(SETTLE_TIME);
+        }
+        int before = federation.placements.decisions();
+        federation.advance(SETTLE_TIME);
+        var result = new PlacementConvergence(federation);
+        if (federation.placements.decisions() > before) {
+            result.problems.add(
+                    "placement does not converge: %d decisions in the quiet period"
+                            .formatted(federation.placements.decisions() - before));
+        }
+        result.checkState();
+        if (!result.problems.isEmpty()) {
+            throw new Violation(Violation.Invariant.CONVERGES, String.join("; ", result.problems));
+        }
+    }
+
+    private static boolean awaitsApproval(VirtualFederation federation) {
+        return StateAtRevision.latest(federation.leader().state()).placements().stream()
+                .anyMatch(placement -> placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval));
+    }
+
+    private void checkState() {
         for (StoredObject template : state.list(ResourceType.DEPLOYMENTS, Namespace.NONE)) {
             PolicyOracle.effectivePolicy(state, template.content())
                     .ifPresent(policy -> checkWorkload(template, policy));
         }
-        for (Placement placement : objectCache.placements(state)) {
+        for (Placement placement : state.placements()) {
             if (state.get(PolicyOracle.templateKey(placement)).isEmpty()) {
-                invariants.report(placement.key() + " still exists although its workload is gone");
+                problems.add(placement.key() + " still exists although its workload is gone");
             } else if (PolicyOracle.effectivePolicy(state, placement).isEmpty()
                     != placement.lostItsPolicy()) {
-                invariants.report(placement.key() + " is wrong about whether a policy selects it");
+                problems.add(placement.key() + " is wrong about whether a policy selects it");
             }
         }
-        for (MemberModel member : fleet.members()) {
+        for (VirtualMember member : federation.members) {
             ResourceVector reserved = ResourceVector.ZERO;
-            for (Placement placement : objectCache.placements(state)) {
+            for (Placement placement : state.placements()) {
                 reserved = reserved.plus(placement.spec().reservedOn(member.name));
             }
-            String exceededResource = reserved.firstInsufficientResource(member.peakAllocatable());
+            ResourceVector peak = federation.placements.peakAllocatable(member.name);
+            String exceededResource = reserved.firstInsufficientResource(peak);
             if (!exceededResource.isEmpty()) {
-                invariants.report(
+                problems.add(
                         "%s has more %s reserved than it ever had: %s of %s"
                                 .formatted(
                                         member.name,
                                         exceededResource,
                                         reserved.display(exceededResource),
-                                        member.peakAllocatable().display(exceededResource)));
+                                        peak.display(exceededResource)));
             }
         }
     }
@@ -72,16 +102,16 @@ final class ConvergenceChecks {
                         template.content().kind(),
                         template.key().namespace(),
                         template.key().name());
-        Optional<Placement> found = state.get(Placement.key(ref)).map(objectCache::placement);
+        Optional<Placement> found = state.get(Placement.key(ref)).map(StateAtRevision::placement);
         if (found.isEmpty()) {
-            invariants.report(template.key() + " is selected and has no placement");
+            problems.add(template.key() + " is selected and has no placement");
             return;
         }
         Placement placement = found.get();
         int desiredReplicas = template.content().at("spec", "replicas").asInt();
         if (placement.spec().replicas() != desiredReplicas
                 || !placement.spec().policy().equals(policy.display())) {
-            invariants.report(
+            problems.add(
                     "%s has %d replicas under %s, expected %d under %s"
                             .formatted(
                                     placement.key(),
@@ -106,8 +136,8 @@ final class ConvergenceChecks {
         int placedReplicas = 0;
         int usedClusters = 0;
         int replicasToEvict = 0;
-        for (MemberModel member : fleet.members()) {
-            int share = SafetyInvariants.replicasOn(placement, member.name);
+        for (VirtualMember member : federation.members) {
+            int share = PlacementChecks.replicasOn(placement, member.name);
             if (allowsExistingReplicas(policy, member)) {
                 placedReplicas += share;
                 usedClusters += share > 0 ? 1 : 0;
@@ -117,8 +147,8 @@ final class ConvergenceChecks {
         }
         boolean needsMoreReplicas =
                 divided ? placedReplicas < placement.spec().replicas() : usedClusters == 0;
-        for (MemberModel member : fleet.members()) {
-            int share = SafetyInvariants.replicasOn(placement, member.name);
+        for (VirtualMember member : federation.members) {
+            int share = PlacementChecks.replicasOn(placement, member.name);
             boolean withinMaxClusters =
                     share > 0 || rule.maxClusters() == 0 || usedClusters < rule.maxClusters();
             boolean needsReplicaHere =
@@ -127,7 +157,7 @@ final class ConvergenceChecks {
                     && withinMaxClusters
                     && allowsNewReplicas(policy, member)
                     && hasCapacity(placement, member)) {
-                invariants.report(
+                problems.add(
                         "%s has %d of %d replicas placed and %d to evict, although %s has capacity for one more: %s"
                                 .formatted(
                                         placement.key(),
@@ -139,34 +169,31 @@ final class ConvergenceChecks {
             }
         }
         if (!needsMoreReplicas && replicasToEvict > 0) {
-            invariants.report(
+            problems.add(
                     placement.key()
                             + " remains on an ineligible member although it is fully placed"
                             + " elsewhere");
         }
     }
 
-    private boolean hasCapacity(Placement placement, MemberModel member) {
+    private boolean hasCapacity(Placement placement, VirtualMember member) {
         ResourceVector podRequest = placement.spec().request();
-        return member.nodes.stream().anyMatch(node -> node.free().covers(podRequest))
-                && invariants
-                        .unclaimedCapacity(state, member.name, Optional.empty())
+        return FleetChanges.hasNodeFor(member, podRequest)
+                && PlacementChecks.unclaimedCapacity(state, member.name, Optional.empty())
                         .covers(podRequest);
     }
 
-    private boolean allowsNewReplicas(PlacementPolicy policy, MemberModel member) {
-        return member.reachable
-                && objectCache
-                        .member(state, member.name)
+    private boolean allowsNewReplicas(PlacementPolicy policy, VirtualMember member) {
+        return member.reachesControl()
+                && state.member(member.name)
                         .filter(stored ->
                                 stored.isReady() && PolicyOracle.allowsNewReplicas(policy, stored))
                         .isPresent();
     }
 
-    private boolean allowsExistingReplicas(PlacementPolicy policy, MemberModel member) {
-        return member.reachable
-                && objectCache
-                        .member(state, member.name)
+    private boolean allowsExistingReplicas(PlacementPolicy policy, VirtualMember member) {
+        return member.reachesControl()
+                && state.member(member.name)
                         .filter(stored -> PolicyOracle.allowsExistingReplicas(policy, stored))
                         .isPresent();
     }

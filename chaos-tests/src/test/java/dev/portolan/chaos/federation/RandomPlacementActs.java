@@ -1,10 +1,11 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.chaos.federation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.placement.PlacementHold;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.LatencyRule;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -21,70 +22,148 @@ import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Write;
 
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
-/** A model of users who create, change and delete workloads and policies at random. */
-final class SimulatedUsers {
-    static final String TAINT_KEY = "reserved";
+/**
+ * The acts of a story about placement: members join, fail and change their capacity, while users
+ * change many workloads and policies that compete for it.
+ */
+final class RandomPlacementActs {
+    private static final String TAINT_KEY = "reserved";
 
-    private static final Namespace SHOP = new Namespace("shop");
+    static final Namespace SHOP = new Namespace("shop");
     private static final int WORKLOADS = 14;
     private static final int GROUPS = 4;
-    private static final List<String> PROVIDERS = MemberModel.PROVIDERS;
+    private static final List<String> PROVIDERS = List.of("aws", "azure", "onprem");
+    private static final int CALM_STEPS = 25;
+    private static final int FAULTY_STEPS = 40;
+    private static final int MAX_OUTAGE_SECONDS = 120;
+    private static final int FOREVER_SECONDS = 86_400;
     private static final List<ReplicaRule.Division> DIVISIONS =
             List.of(
                     ReplicaRule.Division.Capacity,
                     ReplicaRule.Division.Pack,
                     ReplicaRule.Division.Even);
 
-    private final SimulatedStore store;
     private final RandomGenerator random;
+    private final List<ClusterName> clusters = new ArrayList<>();
+    private final Map<Integer, Document> deployments = new HashMap<>();
+    private final List<Act> acts = new ArrayList<>();
 
-    SimulatedUsers(SimulatedStore store, RandomGenerator random) {
-        this.store = store;
-        this.random = random;
+    private RandomPlacementActs(long seed) {
+        random = new SplittableRandom(seed);
     }
 
-    void makeRandomChange(List<ClusterName> clusters) {
+    static List<Act> of(long seed) {
+        return new RandomPlacementActs(seed).generate();
+    }
+
+    private List<Act> generate() {
+        acts.add(
+                new Act.Put(
+                        Document.wrap(
+                                ObjectSkeleton.of(
+                                        "v1", "Namespace", Namespace.NONE, SHOP.name()))));
+        acts.add(
+                new Act.SetSchedulingFaults(
+                        List.copyOf(
+                                EnumSet.complementOf(
+                                        EnumSet.of(SchedulingFaults.Kind.CAPACITY_UNCHECKED)))));
+        Stream.concat(Manifests.MEMBERS.stream(), Stream.of("delta", "epsilon", "zeta"))
+                .limit(3L + random.nextInt(4))
+                .forEach(this::join);
+        acts.add(new Act.Wait(30));
+        for (int step = 0; step < CALM_STEPS + FAULTY_STEPS; step++) {
+            if (step >= CALM_STEPS) {
+                injectFaults(clusters.get(random.nextInt(clusters.size())).value());
+            }
+            makeUserChange();
+            acts.add(new Act.Wait(random.nextInt(5)));
+        }
+        acts.add(new Act.Wait(MAX_OUTAGE_SECONDS));
+        if (random.nextInt(3) == 0) {
+            fail("alpha", FOREVER_SECONDS);
+        }
+        return acts;
+    }
+
+    private void join(String member) {
+        clusters.add(new ClusterName(member));
+        acts.add(
+                new Act.Join(
+                        member,
+                        PROVIDERS.get(random.nextInt(PROVIDERS.size())),
+                        random.ints(random.nextInt(1, 5), 2, 9).boxed().toList()));
+        acts.add(new Act.SetLatency(member, random.nextInt(1, 100)));
+    }
+
+    private void injectFaults(String member) {
+        if (random.nextInt(4) == 0) {
+            fail(member, random.nextInt(MAX_OUTAGE_SECONDS));
+        }
+        if (random.nextInt(4) == 0) {
+            addOneOf(
+                    new Act.LoseNode(member),
+                    new Act.AddNode(member, random.nextInt(2, 9)),
+                    new Act.ToggleForeignPod(member));
+        }
+        if (random.nextInt(4) == 0) {
+            acts.add(new Act.SetLatency(member, random.nextInt(1, 150)));
+        }
+        if (random.nextInt(5) == 0) {
+            var taint =
+                    new Taint(
+                            TAINT_KEY,
+                            "",
+                            random.nextBoolean()
+                                    ? Taint.Effect.NoExecute
+                                    : Taint.Effect.NoSchedule);
+            addOneOf(
+                    Act.untaint(member),
+                    new Act.Edit(
+                            MemberCluster.key(new ClusterName(member)),
+                            "/spec/taints",
+                            Json.array(List.of(taint)).toString()));
+        }
+        if (random.nextInt(8) == 0) {
+            acts.add(new Act.ChangeLeader(0));
+        }
+    }
+
+    private void addOneOf(Act... options) {
+        acts.add(options[random.nextInt(options.length)]);
+    }
+
+    private void fail(String member, int seconds) {
+        acts.add(new Act.Outage(member, VirtualMember.Fault.ISOLATED, seconds));
+        if (random.nextBoolean()) {
+            acts.add(new Act.Wipe(member));
+        }
+    }
+
+    private void makeUserChange() {
         int choice = random.nextInt(10);
         if (choice < 3) {
-            ResourceKey key = policyKey(random.nextInt(GROUPS));
-            store.put(key, policy(key.name(), clusters));
+            acts.add(new Act.Put(policy(policyKey(random.nextInt(GROUPS)).name())));
         } else if (choice < 8) {
             int workload = random.nextInt(WORKLOADS);
-            store.put(deploymentKey(workload), deployment(workload));
-            store.put(serviceKey(workload), service(workload));
+            deployments.put(workload, deployment(workload));
+            acts.add(new Act.Put(deployments.get(workload)));
+            acts.add(new Act.Put(service(workload)));
         } else if (choice < 9) {
-            delete(deploymentKey(random.nextInt(WORKLOADS)));
+            acts.add(new Act.Delete(deploymentKey(random.nextInt(WORKLOADS))));
         } else {
-            delete(policyKey(random.nextInt(GROUPS)));
+            acts.add(new Act.Delete(policyKey(random.nextInt(GROUPS))));
         }
-    }
-
-    /** Approves the removals that wait, and those that follow from them. */
-    void approveRemovals() {
-        for (StoredObject policy : store.state().list(ResourceType.PLACEMENT_POLICIES, SHOP)) {
-            store.put(
-                    policy.key(),
-                    policy.content()
-                            .edit(root ->
-                                    root.withObject("/metadata/annotations")
-                                            .put(
-                                                    PlacementHold.APPROVAL_ANNOTATION,
-                                                    Long.toString(Long.MAX_VALUE))));
-        }
-    }
-
-    private void delete(ResourceKey key) {
-        store.state()
-                .get(key)
-                .ifPresent(object -> store.write(Write.delete(key, object.revision())));
     }
 
     /**
@@ -99,11 +178,12 @@ final class SimulatedUsers {
                 Document.parse(
                         """
                         {"apiVersion": "apps/v1", "kind": "Deployment",
-                         "metadata": {"name": "%1$s", "namespace": "shop", "uid": "uid-%1$s",
+                         "metadata": {"name": "%1$s", "namespace": "shop",
                            "labels": {"app": "%1$s", "group": "g%2$d"},
                            "annotations": {"portolan.dev/calls": "%3$s"}},
-                         "spec": {"replicas": %4$d, "template": {"metadata": {"labels": {"app": "%1$s"}},
-                           "spec": {"containers": [{"name": "server",
+                         "spec": {"replicas": %4$d, "selector": {"matchLabels": {"app": "%1$s"}},
+                           "template": {"metadata": {"labels": {"app": "%1$s"}},
+                           "spec": {"containers": [{"name": "server", "image": "busybox:1",
                              "resources": {"requests": {"cpu": "%5$dm", "memory": "%6$dMi"}}}]}}}}
                         """
                                 .formatted(
@@ -115,11 +195,10 @@ final class SimulatedUsers {
                                         random.nextInt(8),
                                         cpuMillis,
                                         256 + 128 * (number % 5)));
-        Optional<StoredObject> stored = store.state().get(deploymentKey(number));
-        return stored.isEmpty() || random.nextBoolean()
+        return !deployments.containsKey(number) || random.nextBoolean()
                 ? generated
-                : stored.get()
-                        .content()
+                : deployments
+                        .get(number)
                         .edit(root -> root.withObject("/spec").put("replicas", random.nextInt(8)));
     }
 
@@ -127,13 +206,13 @@ final class SimulatedUsers {
         return Document.parse(
                 """
                 {"apiVersion": "v1", "kind": "Service",
-                 "metadata": {"name": "w%1$d", "namespace": "shop", "uid": "uid-svc-w%1$d"},
+                 "metadata": {"name": "w%1$d", "namespace": "shop"},
                  "spec": {"selector": {"app": "w%1$d"}, "ports": [{"port": 80}]}}
                 """
                         .formatted(number));
     }
 
-    private Document policy(String name, List<ClusterName> clusters) {
+    private Document policy(String name) {
         int group = random.nextInt(GROUPS);
         boolean divided = random.nextInt(4) > 0;
         int maxClusters = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : 0;
@@ -151,7 +230,7 @@ final class SimulatedUsers {
                                                                 Map.of("group", "g" + group),
                                                                 List.of())))),
                         random.nextInt(3),
-                        affinity(clusters),
+                        affinity(),
                         List.of(),
                         List.of(),
                         tolerations(),
@@ -161,7 +240,7 @@ final class SimulatedUsers {
                                 List.of(),
                                 divided && maxClusters != 1 ? random.nextInt(3) : 0,
                                 maxClusters == 0 ? 0 : Math.max(2, maxClusters)),
-                        latency(clusters),
+                        latency(),
                         ScoreWeights.DEFAULT,
                         WorkloadAffinity.NONE,
                         WorkloadAffinity.NONE,
@@ -177,7 +256,7 @@ final class SimulatedUsers {
         return Document.wrap(root);
     }
 
-    private ClusterAffinity affinity(List<ClusterName> clusters) {
+    private ClusterAffinity affinity() {
         return switch (random.nextInt(4)) {
             case 0 ->
                     new ClusterAffinity(
@@ -219,7 +298,7 @@ final class SimulatedUsers {
         return random.nextInt(3) == 0 ? List.of(unreachable, reserved) : List.of(unreachable);
     }
 
-    private LatencyRule latency(List<ClusterName> clusters) {
+    private LatencyRule latency() {
         return random.nextBoolean()
                 ? LatencyRule.NONE
                 : new LatencyRule(
@@ -233,10 +312,6 @@ final class SimulatedUsers {
 
     private static ResourceKey deploymentKey(int number) {
         return new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, "w" + number);
-    }
-
-    private static ResourceKey serviceKey(int number) {
-        return new ResourceKey(ResourceType.SERVICES, SHOP, "w" + number);
     }
 
     private static ResourceKey policyKey(int number) {

@@ -1,6 +1,6 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.chaos.federation;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -10,48 +10,52 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.scheduler.Scheduler;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.LongStream;
 
 /** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
-@Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
-final class SafetyInvariantsTest {
+final class PlacementChecksTest {
     private static final Scheduler REAL_SCHEDULER = Scheduler.standard();
-    private static final int SEEDS = 3;
+
+    private PlacementScenario scenario;
+    private VirtualFederation federation;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        scenario = new PlacementScenario(1, directory);
+        federation = scenario.federation;
+        scenario.join("alpha", 2);
+    }
 
     @Test
     void detectsStoreThatOvercommitsCapacity() {
-        assertThat(
-                        violations(
-                                new PlacementSimulation(
-                                        firstReadyDecider(), EnabledFaults.none(), false)))
-                .anyMatch(line ->
-                        line.matches("placements.* reserves .* which has only .* available"))
-                .anyMatch(line -> line.contains("more cpu reserved than it ever had"));
+        federation.schedulingFaults.enableOnly(List.of(SchedulingFaults.Kind.CAPACITY_UNCHECKED));
+        assertThatThrownBy(() -> place(firstReadyDecider(), 3))
+                .hasMessageMatching(".* reserves .* which has only .* available");
+        assertThatThrownBy(() -> PlacementConvergence.check(federation))
+                .hasMessageContaining("more cpu reserved than it ever had");
     }
 
     @Test
     void detectsWorkloadLeftUnplacedAfterRejectedCommits() {
-        assertThat(violations(new PlacementSimulation(firstReadyDecider(), EnabledFaults.none())))
-                .noneMatch(line -> line.contains(" reserves "))
-                .anyMatch(line -> line.contains("has no placement"));
+        place(firstReadyDecider(), 3);
+        assertThatThrownBy(() -> PlacementConvergence.check(federation))
+                .hasMessageContaining("has no placement");
     }
 
     @Test
     void detectsReplicasThatViolatePolicyOrTaints() {
-        assertThat(
-                        violations(
-                                new PlacementSimulation(
-                                        firstReadyDecider(),
-                                        EnabledFaults.only(SimulatedFault.TAINTS_CHANGE))))
-                .anyMatch(line -> line.matches(".* grew on m\\d, which .* does not allow .*"));
+        federation.play(Act.cordon("alpha"));
+        assertThatThrownBy(() -> place(firstReadyDecider(), 1))
+                .hasMessageMatching(".* grew on alpha, which .* does not allow .*");
     }
 
     @Test
@@ -63,12 +67,12 @@ final class SafetyInvariantsTest {
                             plan.clusters().stream().anyMatch(share -> !isReady(fleet, share));
                     return usesUnreadyMember ? withClusters(plan, List.of(), 1) : plan;
                 };
-        assertThat(
-                        violations(
-                                new PlacementSimulation(
-                                        evictingDecider,
-                                        EnabledFaults.only(SimulatedFault.MEMBERS_FAIL))))
-                .anyMatch(line -> line.contains("lost its last copy"));
+        place(evictingDecider, 1);
+        assertThatThrownBy(() ->
+                        federation.play(
+                                new Act.Outage("alpha", VirtualMember.Fault.POWER_OFF, 600),
+                                new Act.Wait(600)))
+                .hasMessageContaining("lost its last copy");
     }
 
     @Test
@@ -91,26 +95,20 @@ final class SafetyInvariantsTest {
                             "decision " + calls.incrementAndGet(),
                             "");
                 };
-        assertThat(violations(new PlacementSimulation(flappingDecider, EnabledFaults.none())))
-                .anyMatch(line -> line.contains("does not converge"));
+        place(flappingDecider, 1);
+        // Each change of the free capacity makes the scheduler look again, and must change nothing.
+        federation.clock.every(
+                Duration.ofSeconds(100),
+                () -> new FleetChanges(federation).make(new Act.ToggleForeignPod("alpha")));
+        assertThatThrownBy(() -> PlacementConvergence.check(federation))
+                .hasMessageContaining("does not converge");
     }
 
-    @Test
-    void seedDeterminesTheHistory() {
-        PlacementSimulation simulation =
-                new PlacementSimulation(REAL_SCHEDULER, EnabledFaults.all());
-        PlacementSimulation.Outcome first = simulation.run(new JoinPlaceLoseRecover(), 1);
-
-        assertThat(simulation.run(new JoinPlaceLoseRecover(), 1)).isEqualTo(first);
-        assertThat(simulation.run(new JoinPlaceLoseRecover(), 2).history())
-                .isNotEqualTo(first.history());
-    }
-
-    private static List<String> violations(PlacementSimulation simulation) {
-        return LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(seed -> simulation.run(new JoinPlaceLoseRecover(), seed))
-                .flatMap(outcome -> outcome.violations().stream())
-                .toList();
+    private void place(PlacementDecider decider, int replicas) {
+        federation.schedulingFaults.decider = decider;
+        federation.play(new Act.ChangeLeader(0));
+        scenario.put(PlacementScenario.deployment("shop", replicas, "900m", ""));
+        scenario.settle();
     }
 
     /**

@@ -1,6 +1,5 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.chaos.federation;
 
-import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.Placement;
@@ -21,10 +20,24 @@ final class PolicyOracle {
     private PolicyOracle() {}
 
     /**
+     * Returns true for the workloads of the placement stories. The oracle knows no volumes,
+     * restores or adoption.
+     */
+    static boolean covers(ResourceKey template) {
+        return template.type().equals(ResourceType.DEPLOYMENTS)
+                && template.namespace().equals(RandomPlacementActs.SHOP);
+    }
+
+    static boolean covers(Placement placement) {
+        return placement.spec().workload().kind().equals("Deployment")
+                && covers(templateKey(placement));
+    }
+
+    /**
      * Returns the policy that applies to an object: the one with the highest priority, with ties
      * broken by name.
      */
-    static Optional<PlacementPolicy> effectivePolicy(FederationState state, Document template) {
+    static Optional<PlacementPolicy> effectivePolicy(StateAtRevision state, Document template) {
         return state.list(ResourceType.PLACEMENT_POLICIES, Namespace.NONE).stream()
                 .map(object -> PlacementPolicy.read(object.content()))
                 .filter(policy -> policy.selects(template))
@@ -34,7 +47,7 @@ final class PolicyOracle {
                                 .thenComparing(PlacementPolicy::name));
     }
 
-    static Optional<PlacementPolicy> effectivePolicy(FederationState state, Placement placement) {
+    static Optional<PlacementPolicy> effectivePolicy(StateAtRevision state, Placement placement) {
         return state.get(templateKey(placement))
                 .flatMap(object -> effectivePolicy(state, object.content()));
     }

@@ -1,6 +1,5 @@
-package dev.portolan.chaos.simulation;
+package dev.portolan.chaos.federation;
 
-import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -9,31 +8,43 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 
 /**
  * The safety invariants of placement, checked at every store change. The checks do their own
  * accounting and use neither the store's capacity ledger nor the scheduler's filters. {@link
- * ConvergenceChecks} checks the final state.
+ * PlacementConvergence} checks the final state.
  */
-final class SafetyInvariants {
-    private final ParsedObjectCache objectCache;
-    private final List<String> violations = new ArrayList<>();
-    private final TreeMap<Revision, FederationState> states = new TreeMap<>();
+final class PlacementChecks {
+    /** The time that a deletion or a scale-down takes to reach a healthy member. */
+    private static final Duration PROPAGATION_TIME = Duration.ofSeconds(5);
+
+    private final VirtualFederation federation;
+    private final Set<String> fullyPreemptible = new HashSet<>();
+    private final Map<ClusterName, ResourceVector> peakAllocatable = new HashMap<>();
     private int decisions;
 
-    SafetyInvariants(ParsedObjectCache objectCache) {
-        this.objectCache = objectCache;
+    PlacementChecks(VirtualFederation federation) {
+        this.federation = federation;
     }
 
-    List<String> violations() {
-        return List.copyOf(violations);
+    /** Accepts that a Deployment loses all of its replicas. */
+    void allowFullPreemption(String deployment) {
+        fullyPreemptible.add(deployment);
+    }
+
+    /** Returns the most that a member's nodes have ever offered. */
+    ResourceVector peakAllocatable(ClusterName member) {
+        return peakAllocatable.getOrDefault(member, ResourceVector.ZERO);
     }
 
     /** Returns the number of placement decisions committed so far. */
@@ -41,47 +52,87 @@ final class SafetyInvariants {
         return decisions;
     }
 
-    void report(String violation) {
-        violations.add(violation);
+    private static void report(String violation) {
+        throw new Violation(Violation.Invariant.PLACEMENT_IS_SAFE, violation);
     }
 
-    void onChange(SimulatedStore.Change change) {
-        WatchEvent event = change.event();
-        states.put(change.after().revision(), change.after());
+    void checkDecision(WatchEvent event) {
         if (!event.object().key().type().equals(ResourceType.PLACEMENTS)
                 || event.type() == WatchEvent.Type.DELETED) {
             return;
         }
-        Placement current = objectCache.placement(event.object());
-        Optional<Placement> previous = event.previous().map(objectCache::placement);
-        if (previous.filter(old -> old.spec().equals(current.spec())).isPresent()) {
+        if (event.previous()
+                .filter(old -> old.content().at("spec").equals(event.object().content().at("spec")))
+                .isPresent()) {
+            return;
+        }
+        Placement current = StateAtRevision.placement(event.object());
+        Optional<Placement> previous = event.previous().map(StateAtRevision::placement);
+        if (!PolicyOracle.covers(current)) {
             return;
         }
         decisions++;
         if (current.spec().replicas() > 0
                 && replicas(current) == 0
+                && !fullyPreemptible.contains(current.spec().workload().name())
                 && previous.filter(old -> replicas(old) > 0).isPresent()) {
             report(current.key() + " lost its last copy: " + current.status().reason());
         }
         for (ClusterReplicas share : current.spec().clusters()) {
             int previousReplicas = previous.map(old -> replicasOn(old, share.cluster())).orElse(0);
             if (share.replicas() > previousReplicas) {
-                checkCapacity(current, previous, share, change.after());
+                checkCapacity(
+                        current,
+                        previous,
+                        share,
+                        new StateAtRevision(federation.leader().state(), event.revision()));
                 checkAllowed(current, share);
             }
         }
     }
 
-    /**
-     * Checks that scaling did not stop a workload's last ready pod.
-     *
-     * @param stopped whether a ready pod was stopped
-     * @param ready the number of ready pods left in all reachable members
-     */
-    void onScaled(Placement placement, boolean stopped, int ready) {
-        if (stopped && ready == 0 && placement.spec().replicas() > 0) {
-            report("the last ready pod of " + placement.key() + " was stopped");
+    /** Checks that a write of the leader does not stop a workload's last ready pod. */
+    void checkWrite(VirtualMember member, WatchEvent change) {
+        ResourceKey key = change.object().key();
+        if (!PolicyOracle.covers(key)
+                || change.previous().filter(PlacementChecks::keepsAReadyPod).isEmpty()
+                || fullyPreemptible.contains(key.name())) {
+            return;
         }
+        StateAtRevision state = StateAtRevision.latest(federation.leader().state());
+        boolean isServed =
+                federation.members.stream()
+                        .filter(other ->
+                                other.reachesControl()
+                                        || state.member(other.name)
+                                                .filter(MemberCluster::isReady)
+                                                .isPresent())
+                        .flatMap(other -> other.get(key).stream())
+                        .anyMatch(PlacementChecks::keepsAReadyPod);
+        UserIntent intent = federation.intent;
+        if (!isServed
+                && !intent.askedSince(
+                        intent.calmTime().minus(PROPAGATION_TIME),
+                        key,
+                        version ->
+                                version.isDeleted()
+                                        || Manifests.replicasOf(version.content()) == 0)) {
+            report("the last ready pod of " + key + " was stopped in " + member.name);
+        }
+    }
+
+    private static boolean keepsAReadyPod(StoredObject copy) {
+        return Manifests.replicasOf(copy.content()) > 0
+                && copy.content().at("status", "readyReplicas").asInt() > 0;
+    }
+
+    void recordNodes(VirtualMember member) {
+        peakAllocatable.merge(
+                member.name,
+                member.list(ResourceType.NODES).stream()
+                        .map(FleetChanges::allocatable)
+                        .reduce(ResourceVector.ZERO, ResourceVector::plus),
+                ResourceVector::max);
     }
 
     /**
@@ -92,7 +143,7 @@ final class SafetyInvariants {
             Placement current,
             Optional<Placement> previous,
             ClusterReplicas share,
-            FederationState state) {
+            StateAtRevision state) {
         ResourceVector reserved = current.spec().reservedOn(share.cluster());
         ResourceVector previouslyReserved =
                 previous.map(old -> old.spec().reservedOn(share.cluster()))
@@ -118,18 +169,16 @@ final class SafetyInvariants {
      * that the decision was based on.
      */
     private void checkAllowed(Placement current, ClusterReplicas share) {
-        var basis = states.floorEntry(current.spec().basedOn());
-        if (basis == null) {
+        var state = new StateAtRevision(federation.leader().state(), current.spec().basedOn());
+        if (state.revision().compareTo(state.state().revision()) > 0) {
             report(
                     current.key()
                             + " is based on revision "
                             + current.spec().basedOn()
                             + ", which never existed");
-            return;
         }
-        FederationState state = basis.getValue();
         Optional<PlacementPolicy> policy = PolicyOracle.effectivePolicy(state, current);
-        Optional<MemberCluster> member = objectCache.member(state, share.cluster());
+        Optional<MemberCluster> member = state.member(share.cluster());
         if (policy.isEmpty() || member.isEmpty()) {
             report(
                     current.key()
@@ -156,15 +205,14 @@ final class SafetyInvariants {
      *
      * @param excluded a placement whose claim is not counted
      */
-    ResourceVector unclaimedCapacity(
-            FederationState state, ClusterName cluster, Optional<ResourceKey> excluded) {
+    static ResourceVector unclaimedCapacity(
+            StateAtRevision state, ClusterName cluster, Optional<ResourceKey> excluded) {
         ResourceVector free =
-                objectCache
-                        .member(state, cluster)
+                state.member(cluster)
                         .map(member ->
                                 member.status().allocatable().minus(member.status().foreign()))
                         .orElse(ResourceVector.ZERO);
-        for (Placement placement : objectCache.placements(state)) {
+        for (Placement placement : state.placements()) {
             if (!excluded.equals(Optional.of(placement.key()))) {
                 free = free.minus(claim(placement, cluster));
             }
