@@ -270,7 +270,9 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      *
      * @throws dev.portolan.model.resource.DocumentException if a field is invalid
      */
-    public static VolumeGroup read(Document document) {
+    public static VolumeGroup read(Document document) { return document.decodeCached(VolumeGroup.class, VolumeGroup::decode); }
+
+private static VolumeGroup decode(Document document) {
         VolumeGroupStatus status =
                 document.has("status")
                         ? document.read(VolumeGroupStatus.class, "status")

@@ -157,7 +157,7 @@ final class VolumeGroupFetcher {
      * overwritten or deleted.
      */
     static VolumeGroup read(GroupName group, Document object) {
-        VolumeGroup found = object.decodeCached(VolumeGroup.class, VolumeGroup::read);
+        VolumeGroup found = VolumeGroup.read(object);
         if (!found.spec().group().equals(group.toString())) {
             throw new DocumentException(
                     "spec.group", "the object belongs to " + found.spec().group());
