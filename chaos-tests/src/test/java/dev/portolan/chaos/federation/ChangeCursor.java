@@ -17,6 +17,10 @@ final class ChangeCursor {
         position = states.get().revision();
     }
 
+    boolean hasNext() {
+        return !states.get().revision().equals(position);
+    }
+
     /** Returns the changes since the previous call. */
     List<WatchEvent> next() {
         FederationState state = states.get();

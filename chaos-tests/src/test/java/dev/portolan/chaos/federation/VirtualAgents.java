@@ -28,7 +28,12 @@ import java.util.random.RandomGenerator;
 final class VirtualAgents {
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration VOLUME_INTERVAL = Duration.ofSeconds(4);
+
+    /**
+     * Divides the period of the requests to witnesses. Late ones would need the control cluster's
+     * vote.
+     */
+    private static final Duration VOLUME_INTERVAL = Duration.ofMillis(2500);
 
     private final Map<ClusterName, VirtualMember> members = new TreeMap<>();
     private final Map<ResourceKey, VirtualVolumeGroup> groups = new TreeMap<>();

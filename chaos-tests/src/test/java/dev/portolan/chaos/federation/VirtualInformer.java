@@ -98,7 +98,7 @@ final class VirtualInformer implements InvocationHandler {
     }
 
     void step() {
-        if (stopped || !member.reachesControl()) {
+        if (stopped || (synced.isDone() && !changes.hasNext()) || !member.reachesControl()) {
             return;
         }
         boolean isSlow = rank % 2 == 0 && member.has(VirtualMember.Fault.SLOW_LISTS);

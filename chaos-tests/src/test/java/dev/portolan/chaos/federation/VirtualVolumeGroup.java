@@ -9,6 +9,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.agent.SimulatedAgent;
 
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -66,9 +68,10 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
             spec.storage().forEach(storage -> mount(member, agent, storage));
         }
         agent.tick();
-        member.update(
-                group.get(),
-                root -> root.set("status", Json.tree(agent.volumeGroup().orElseThrow().status())));
+        VolumeGroupStatus status = agent.volumeGroup().orElseThrow().status();
+        if (!status.equals(VolumeGroup.read(group.get().content()).status())) {
+            member.update(group.get(), root -> root.set("status", Json.tree(status)));
+        }
     }
 
     private void retire(VirtualMember member) {
@@ -128,7 +131,7 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
     }
 
     private static VolumeGroup.Spec specOf(StoredObject group) {
-        return group.content().decodeCached(VolumeGroup.class, VolumeGroup::read).spec();
+        return VolumeGroup.read(group.content()).spec();
     }
 
     boolean isFenced(ClusterName member) {
@@ -153,6 +156,11 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
     @Override
     public boolean isFaultFree() {
         return true;
+    }
+
+    @Override
+    public long snapshotIntervalMillis(VolumeGroup.Spec spec) {
+        return TimeUnit.SECONDS.toMillis(spec.intervalSeconds());
     }
 
     @Override

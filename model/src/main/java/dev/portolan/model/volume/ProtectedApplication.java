@@ -226,9 +226,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      *
      * @throws dev.portolan.model.resource.DocumentException if a field is invalid
      */
-    public static ProtectedApplication read(Document document) { return document.decodeCached(ProtectedApplication.class, ProtectedApplication::decode); }
+    public static ProtectedApplication read(Document document) {
+        return document.decodeCached(ProtectedApplication.class, ProtectedApplication::decode);
+    }
 
-private static ProtectedApplication decode(Document document) {
+    private static ProtectedApplication decode(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;
         return new ProtectedApplication(

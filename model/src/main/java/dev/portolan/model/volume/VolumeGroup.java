@@ -270,9 +270,11 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      *
      * @throws dev.portolan.model.resource.DocumentException if a field is invalid
      */
-    public static VolumeGroup read(Document document) { return document.decodeCached(VolumeGroup.class, VolumeGroup::decode); }
+    public static VolumeGroup read(Document document) {
+        return document.decodeCached(VolumeGroup.class, VolumeGroup::decode);
+    }
 
-private static VolumeGroup decode(Document document) {
+    private static VolumeGroup decode(Document document) {
         VolumeGroupStatus status =
                 document.has("status")
                         ? document.read(VolumeGroupStatus.class, "status")

@@ -106,9 +106,11 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
      *
      * @throws DocumentException if it is not a valid volume lease
      */
-    public static VolumeLease read(Document document) { return document.decodeCached(VolumeLease.class, VolumeLease::decode); }
+    public static VolumeLease read(Document document) {
+        return document.decodeCached(VolumeLease.class, VolumeLease::decode);
+    }
 
-private static VolumeLease decode(Document document) {
+    private static VolumeLease decode(Document document) {
         Map<String, String> annotations = document.annotations();
         try {
             return new VolumeLease(

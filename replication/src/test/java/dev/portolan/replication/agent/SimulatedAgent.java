@@ -38,7 +38,6 @@ import java.util.stream.Stream;
 public final class SimulatedAgent {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
 
     /** The simulated clock and network, and the callbacks that record history. */
     public interface Environment {
@@ -48,6 +47,8 @@ public final class SimulatedAgent {
         boolean isFaultFree();
 
         RandomGenerator random();
+
+        long snapshotIntervalMillis(VolumeGroup.Spec spec);
 
         void schedule(long delayMillis, Runnable action);
 
@@ -92,7 +93,7 @@ public final class SimulatedAgent {
     private int incarnation;
     private long nextWitnessRequestMillis;
     private Optional<GenerationId> lastSent = Optional.empty();
-    private long lastSnapshotMillis = -SNAPSHOT_INTERVAL_MILLIS;
+    private long lastSnapshotMillis = Integer.MIN_VALUE;
 
     public SimulatedAgent(
             ClusterName self, GroupName group, Environment environment, double clockRate) {
@@ -249,7 +250,7 @@ public final class SimulatedAgent {
             case AgentAction.ServeAsPrimary() -> {
                 if (isWritable()
                         && environment.nowMillis() - lastSnapshotMillis
-                                >= SNAPSHOT_INTERVAL_MILLIS) {
+                                >= environment.snapshotIntervalMillis(spec)) {
                     takeSnapshot(floor);
                 }
                 send(spec);

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
 
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * the control cluster loses its quorum, and the primary must keep writing.
  */
 public final class FencingSimulation implements SimulatedAgent.Environment {
+    private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
     private static final List<ClusterName> NAMES =
             Stream.of("a", "b", "c", "d", "e").map(ClusterName::new).toList();
     private static final ClusterName PREFERRED = NAMES.getFirst();
@@ -350,6 +352,11 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
     @Override
     public boolean isFaultFree() {
         return !faultsEnabled;
+    }
+
+    @Override
+    public long snapshotIntervalMillis(VolumeGroup.Spec spec) {
+        return SNAPSHOT_INTERVAL_MILLIS;
     }
 
     @Override
