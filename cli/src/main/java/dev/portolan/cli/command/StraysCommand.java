@@ -152,7 +152,7 @@ public final class StraysCommand implements Callable<Integer> {
                     Removal.of(stray.template())
                             .with(
                                     List.of(stray.member()),
-                                    RemovalCause.Reason.Requested.of(stray.object()));
+                                    RemovalCause.Reason.Requested.of(stray.template()));
             ControlClient.require(
                     control.upsert(
                             "PATCH",

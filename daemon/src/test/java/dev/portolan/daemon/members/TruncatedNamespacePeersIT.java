@@ -18,7 +18,6 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.imports.ImportNames;
@@ -80,8 +79,7 @@ class TruncatedNamespacePeersIT {
                             new Term(1),
                             leader.events(),
                             List.of(
-                                    FederationFeed.controller(
-                                            _ -> leader.feed(), new KeptDeletions()),
+                                    FederationFeed.controller(_ -> leader.feed()),
                                     RemotePeerReconciler.of(
                                             _ -> leader,
                                             _ -> connection,

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.policy.PropagationRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -12,6 +13,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -31,12 +34,18 @@ import java.util.function.Function;
  *     copy
  * @param deletion present once the template is deleted, which is a cause in every member
  * @param members the causes in single members
+ * @param onDelete the setting that a deleted template or policy had; see {@link KeepRule}
+ * @param keptFor the object for whose sake each member's copy is released instead of deleted
  */
+@RecordBuilder
 public record Removal(
         TemplateRef template,
         Optional<Instant> templateCreated,
         Optional<Deletion> deletion,
-        Map<ClusterName, RemovalCause> members) {
+        Map<ClusterName, RemovalCause> members,
+        Optional<PropagationRule.OnDelete> onDelete,
+        Map<ClusterName, TemplateRef> keptFor)
+        implements RemovalBuilder.With {
     /**
      * The end of a template.
      *
@@ -47,11 +56,13 @@ public record Removal(
     public Removal {
         Objects.requireNonNull(template, "template");
         members = ImmutableSortedMap.copyOf(members);
+        keptFor = ImmutableSortedMap.copyOf(keptFor);
     }
 
     /** Returns a record without any cause. */
     public static Removal of(TemplateRef template) {
-        return new Removal(template, Optional.empty(), Optional.empty(), Map.of());
+        return new Removal(
+                template, Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), Map.of());
     }
 
     /**
@@ -96,8 +107,13 @@ public record Removal(
         return removal;
     }
 
+    /** Returns true if nothing is left to record. */
+    public boolean saysNothing() {
+        return deletion.isEmpty() && members.isEmpty() && onDelete.isEmpty() && keptFor.isEmpty();
+    }
+
     public Optional<RemovalCause> causeIn(ClusterName member) {
-        return deletion.map(_ -> RemovalCause.Reason.Deleted.of(template.key()))
+        return deletion.map(_ -> RemovalCause.Reason.Deleted.of(template))
                 .or(() -> Optional.ofNullable(members.get(member)));
     }
 
@@ -113,7 +129,7 @@ public record Removal(
     public Removal with(Collection<ClusterName> names, RemovalCause cause) {
         Map<ClusterName, RemovalCause> all = new HashMap<>(members);
         names.forEach(member -> all.put(member, cause));
-        return new Removal(template, templateCreated, deletion, all);
+        return withMembers(all);
     }
 
     /** Returns the object. It has no creation time, because the state machine has no clock. */

@@ -1,14 +1,16 @@
 package dev.portolan.model.cluster;
 
+import dev.portolan.model.resource.StoredObject;
+
 import java.util.Objects;
 
 /**
  * The fact in the control cluster's log that justifies deleting an object in a member, or taking
  * replicas from it. The absence of an object is never such a fact.
  *
- * @param source the name of the object or volume group that the fact is about, for people
+ * @param source the object that the fact is about
  */
-public record RemovalCause(Reason reason, String source) {
+public record RemovalCause(Reason reason, TemplateRef source) {
     /** The kinds of cause. The names appear in Removals, logs and metrics. */
     public enum Reason {
         Deleted("%s was deleted"),
@@ -23,10 +25,11 @@ public record RemovalCause(Reason reason, String source) {
         Withdrawn("%s now applies to the control cluster only"),
         Temporary("%s was sent only for a drill or an older version"),
         Superseded("%s has changed"),
+        Outdated("%s admits pods that its policy is no longer known to admit"),
         RolledBack("the rollout of %s has withdrawn a version"),
         Fenced("the volumes of %s are not writable here"),
         ProtectionEnded("the protection of %s has ended"),
-        DrillEnded("the drill %s no longer needs it"),
+        DrillEnded("the drill of %s no longer needs it"),
         Expired("the retention of %s has ended");
 
         private final String format;
@@ -36,17 +39,22 @@ public record RemovalCause(Reason reason, String source) {
         }
 
         /** Returns a cause of this kind. */
-        public RemovalCause of(Object source) {
-            return new RemovalCause(this, source.toString());
+        public RemovalCause of(TemplateRef source) {
+            return new RemovalCause(this, source);
+        }
+
+        public RemovalCause of(StoredObject source) {
+            return of(TemplateRef.of(source));
         }
     }
 
     public RemovalCause {
         Objects.requireNonNull(reason, "reason");
+        Objects.requireNonNull(source, "source");
     }
 
     /** Returns a clause for events and logs. */
     public String message() {
-        return reason.format.formatted(source);
+        return reason.format.formatted(source.key());
     }
 }

@@ -1,12 +1,14 @@
 package dev.portolan.model.cluster;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 /**
- * A reference to one template, as opposed to an earlier or later one of the same name.
+ * A reference to one template or other object, as opposed to an earlier or later one of the same
+ * name.
  *
  * @param resource the {@link ResourceType}, such as {@code deployments.apps}
  * @param uid empty for a Namespace and an import, whose copies outlast a new UID, and for a copy
@@ -23,6 +25,15 @@ public record TemplateRef(String resource, String namespace, String name, String
 
     public static TemplateRef of(StoredObject template) {
         return of(template.key(), template.content().uid());
+    }
+
+    public static TemplateRef of(ResourceType type, Document object) {
+        return of(new ResourceKey(type, object.namespace(), object.name()), object.uid());
+    }
+
+    /** Returns the reference that stands for every object of a name. */
+    public static TemplateRef named(ResourceKey key) {
+        return of(key, "");
     }
 
     public ResourceKey key() {

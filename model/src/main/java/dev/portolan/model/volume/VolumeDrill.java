@@ -3,12 +3,15 @@ package dev.portolan.model.volume;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A request to a member's volume agents to restore an application's newest snapshots into new
@@ -24,6 +27,9 @@ public record VolumeDrill(Namespace namespace, String name, Spec spec, Status st
 
     /** The label of a drill's objects. Its value is the name of the VolumeDrill. */
     public static final String LABEL = "portolan.dev/drill";
+
+    /** The annotation with the end of the drill's time limits, in seconds since the epoch. */
+    public static final String DEADLINE = "portolan.dev/deadline";
 
     /**
      * The volumes to restore.
@@ -50,6 +56,17 @@ public record VolumeDrill(Namespace namespace, String name, Spec spec, Status st
      * @param failure the reason why the restore failed; otherwise empty
      */
     public record Restore(Instant startTime, Optional<Instant> cutTime, String failure) {}
+
+    /** Returns the key for a started drill. A later operation of the same name gets another. */
+    public static ResourceKey keyOf(RecoveryOperation drill) {
+        String identity =
+                drill.name() + "/" + drill.status().startTime().orElseThrow().toEpochMilli();
+        UUID hash = UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8));
+        return new ResourceKey(
+                ResourceType.VOLUME_DRILLS,
+                drill.namespace(),
+                "drill-" + hash.toString().substring(0, 8));
+    }
 
     /** Returns the name of the claim that a drill fills with the content of a real one. */
     public static String claimName(String drill, String realClaim) {

@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
+import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
@@ -64,7 +65,7 @@ public record ControlSettings(
             PropagationRule rule = PropagationRule.read(policy.content());
             return new ControlSettings(
                     rule.suspend(),
-                    Optional.of(rule.onDelete()).filter(OnDelete.Keep::equals),
+                    KeepRule.settingOf(policy),
                     rule.drift(),
                     false,
                     rule.suspend() ? ResourceSelector.readAll(policy.content()) : List.of());
@@ -77,14 +78,5 @@ public record ControlSettings(
             return new ControlSettings(
                     true, Optional.of(OnDelete.Keep), DriftRule.CORRECT, false, List.of());
         }
-    }
-
-    /** Returns the settings that still apply after their object is deleted. */
-    ControlSettings afterDeletion() {
-        return new ControlSettings(false, onDelete, drift, false, List.of());
-    }
-
-    boolean keeps() {
-        return onDelete.equals(Optional.of(OnDelete.Keep));
     }
 }

@@ -3,6 +3,8 @@ package dev.portolan.propagation.apply;
 import com.google.common.base.Splitter;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -73,12 +75,15 @@ public final class KeepMark {
 
     /** Returns true if a copy that is no longer placed in the member must be left running. */
     static boolean shouldRelease(ResourceKey key, Document copy, ApplyContext context) {
-        List<String> owners =
+        Optional<ResourceKey> recorded =
+                Removal.find(TemplateRef.named(key), context.desiredState().templates())
+                        .map(removal -> removal.keptFor().get(context.member()))
+                        .map(TemplateRef::key);
+        Stream<ResourceKey> unmarked =
                 Stream.concat(
-                                owners(copy),
-                                context.controls().keptFor(key, context.member()).stream()
-                                        .map(KeepMark::name))
-                        .toList();
+                        context.controls().keptFor(key, context.member()).stream(),
+                        recorded.stream());
+        List<String> owners = Stream.concat(owners(copy), unmarked.map(KeepMark::name)).toList();
         return !owners.isEmpty()
                 && (!context.desiredState().templateExists(key)
                         || owners.stream()

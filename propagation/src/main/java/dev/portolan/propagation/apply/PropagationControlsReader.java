@@ -1,12 +1,11 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
@@ -16,7 +15,6 @@ import dev.portolan.model.workload.JobOutcome;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -28,11 +26,8 @@ import java.util.stream.Stream;
  * Pure.
  *
  * @param objects looks up the stored objects
- * @param deleted the objects of the {@link KeptDeletions}
  */
-public record PropagationControlsReader(
-        Function<ResourceKey, Optional<StoredObject>> objects,
-        Map<ResourceKey, StoredObject> deleted) {
+public record PropagationControlsReader(Function<ResourceKey, Optional<StoredObject>> objects) {
     /**
      * Returns true if an object's own annotations or its protection affect it and its dependencies.
      */
@@ -50,7 +45,7 @@ public record PropagationControlsReader(
     /**
      * Returns an object's entry of {@link PropagationControls#uses}; none if no control affects it.
      *
-     * @param users at least the Placements that propagate it, including deleted ones
+     * @param users at least the Placements that propagate it
      * @param isControlled tests a key for {@link #isControlled}
      */
     public List<PropagationControls.Use> usesOf(
@@ -65,9 +60,8 @@ public record PropagationControlsReader(
                         || propagating.stream()
                                 .anyMatch(user ->
                                         isControlled.test(user.workload())
-                                                || !isCurrent(user)
                                                 || !permissions.apply(user).everywhere()
-                                                || deleted.containsKey(user.workload())
+                                                || keeperOf(key, user).isPresent()
                                                 || !policySettings(user.placement())
                                                         .equals(ControlSettings.NONE));
         return isAffected
@@ -78,32 +72,31 @@ public record PropagationControlsReader(
                 : List.of();
     }
 
-    /** Of a deleted Placement, template or policy, only the wish to keep the copies counts. */
     private PropagationControls.Use use(
             ResourceKey key, PlacedWorkload user, PlacePermission permission) {
         ControlSettings own = settings(key);
         ControlSettings template = settings(user.workload());
         ControlSettings policy = policySettings(user.placement());
-        boolean isCurrent = isCurrent(user);
+
         Optional<String> suspendedBy = Optional.empty();
-        if (isCurrent && template.suspend()) {
+        if (template.suspend()) {
             suspendedBy = Optional.of(PropagationControls.ANNOTATION_SOURCE);
-        } else if (isCurrent && policy.suspend()) {
+        } else if (policy.suspend()) {
             suspendedBy = Optional.of(user.placement().spec().policy());
         }
-        boolean inheritsKeep =
-                own.onDelete().isEmpty()
-                        && (template.onDelete().isPresent() ? template : policy).keeps();
+
         return new PropagationControls.Use(
                 user.workload(),
                 Set.copyOf(user.members()),
                 permission,
                 suspendedBy,
                 own.suspend(),
-                own.keeps()
-                        ? Optional.of(key)
-                        : Optional.of(user.workload()).filter(_ -> inheritsKeep),
-                isCurrent ? policy.drift() : DriftRule.CORRECT);
+                keeperOf(key, user),
+                policy.drift());
+    }
+
+    private Optional<ResourceKey> keeperOf(ResourceKey key, PlacedWorkload user) {
+        return new KeepRule(objects).keeperOf(key, user.workload(), user.placement());
     }
 
     /**
@@ -146,27 +139,6 @@ public record PropagationControlsReader(
                 || !(isPlaced || objects.apply(key).filter(JobOutcome::isFinished).isPresent());
     }
 
-    /** Returns true if a deleted object bears on whether some copies stay. */
-    boolean concernsKeeping(StoredObject object) {
-        if (!object.key().type().equals(ResourceType.PLACEMENTS)) {
-            return ControlSettings.of(object).onDelete().isPresent();
-        }
-        try {
-            Placement placement = Placement.read(object.content());
-            return PlacedWorkload.of(placement, List.of())
-                            .objects()
-                            .anyMatch(key -> settings(key).keeps())
-                    || policySettings(placement).keeps();
-        } catch (DocumentException e) {
-            return false; // an unreadable Placement has propagated nothing
-        }
-    }
-
-    private boolean isCurrent(PlacedWorkload user) {
-        ResourceKey placement = user.placement().key();
-        return !deleted.containsKey(placement) || objects.apply(placement).isPresent();
-    }
-
     private boolean isBeingDeleted(Namespace namespace) {
         return objects.apply(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
                 .filter(object -> ObjectFields.isTerminating(object.content()))
@@ -178,12 +150,6 @@ public record PropagationControlsReader(
     }
 
     private ControlSettings settings(ResourceKey key) {
-        return objects.apply(key)
-                .map(ControlSettings::of)
-                .or(() ->
-                        Optional.ofNullable(deleted.get(key))
-                                .map(ControlSettings::of)
-                                .map(ControlSettings::afterDeletion))
-                .orElse(ControlSettings.NONE);
+        return objects.apply(key).map(ControlSettings::of).orElse(ControlSettings.NONE);
     }
 }

@@ -1,9 +1,11 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnection.WriteGuard;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -24,12 +26,12 @@ public record RemovalGate(MemberConnection connection, Term term, MemberWriteObs
 
     /** Deletes an object if it exists, with the objects that it owns. */
     public void delete(ResourceKey key, RemovalCause cause, WriteGuard guard) {
-        send(key, cause, () -> connection.delete(key, term, guard));
+        send(key, cause, () -> connection.delete(key, term, matching(key, cause, guard)));
     }
 
     /** Deletes an object if it exists, and leaves the objects that it owns. */
     void deleteAndOrphan(ResourceKey key, RemovalCause cause, WriteGuard guard) {
-        send(key, cause, () -> connection.deleteAndOrphan(key, term, guard));
+        send(key, cause, () -> connection.deleteAndOrphan(key, term, matching(key, cause, guard)));
     }
 
     /** Applies the manifest of a copy, unless that would take replicas away without a cause. */
@@ -49,6 +51,19 @@ public record RemovalGate(MemberConnection connection, Term term, MemberWriteObs
         return live;
     }
 
+    /** A cause that is about the object itself, or its template, spares a namesake. */
+    static WriteGuard matching(ResourceKey key, RemovalCause cause, WriteGuard guard) {
+        TemplateRef source = cause.source();
+        return live -> {
+            boolean isNamesake =
+                    source.key().equals(key)
+                            && !source.uid().equals(live.uid())
+                            && !source.equals(ManagedMetadata.templateOf(key, live));
+            return guard.reasonToRefuse(live)
+                    .or(() -> Optional.of("has been replaced").filter(_ -> isNamesake));
+        };
+    }
+
     private void send(ResourceKey key, RemovalCause cause, BooleanSupplier request) {
         if (observer.observe("delete", connection.member(), key, request::getAsBoolean)) {
             report("deleted", key, cause);
@@ -57,11 +72,12 @@ public record RemovalGate(MemberConnection connection, Term term, MemberWriteObs
 
     private void report(String event, ResourceKey key, RemovalCause cause) {
         LOG.info(
-                "event={} member={} object=\"{}\" cause={} why=\"{}\"",
+                "event={} member={} object=\"{}\" cause={} uid={} why=\"{}\"",
                 event,
                 connection.member(),
                 key,
                 cause.reason(),
+                cause.source().uid(),
                 cause.message());
         observer.onRemoved(cause);
     }

@@ -9,12 +9,13 @@ import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.imports.ImportNames;
 
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * Finds the cause for deleting a copy, or for taking replicas from it. Each rests on an object that
@@ -50,7 +51,7 @@ final class RemovalRule {
     static boolean allowsRelease(ResourceKey key, Document copy, ApplyContext context) {
         return recordOf(key, copy, context)
                 .flatMap(removal -> removal.causeIn(context.member()))
-                .or(() -> ofTemplate(key, context))
+                .or(() -> ofTemplate(key, copy, context))
                 .filter(cause ->
                         cause.reason() != Reason.Requested && cause.reason() != Reason.Rescheduled)
                 .isPresent();
@@ -68,7 +69,7 @@ final class RemovalRule {
                                 || !context.desiredState().membersOf(key).isEmpty())
                 .or(() -> ofDerived(key, copy, context))
                 .or(() -> ofEmptyCopy(key, copy, context))
-                .or(() -> ofTemplate(key, context))
+                .or(() -> ofTemplate(key, copy, context))
                 .map(cause -> new CopyPlan.Delete(ManagedMetadata.templateOf(key, copy), cause));
     }
 
@@ -79,7 +80,8 @@ final class RemovalRule {
             ResourceKey key, Document copy, ApplyContext context) {
         return recordOf(key, copy, context)
                 .filter(removal -> removal.deletion().isPresent())
-                .map(removal -> new CopyPlan.Delete(removal.template(), Reason.Deleted.of(key)));
+                .map(Removal::template)
+                .map(template -> new CopyPlan.Delete(template, Reason.Deleted.of(template)));
     }
 
     /**
@@ -97,7 +99,8 @@ final class RemovalRule {
                             desired.isProtected()
                                     && desired.asked() > 0
                                     && desired.shares().getOrDefault(context.member(), 0) == 0;
-                    return (isFenced ? Reason.Fenced : Reason.Scaled).of(key);
+                    return (isFenced ? Reason.Fenced : Reason.Scaled)
+                            .of(TemplateRef.of(key, desired.uid()));
                 })
                 .or(() -> ofUnplaced(key, copy, context).map(CopyPlan.Delete::cause));
     }
@@ -113,19 +116,17 @@ final class RemovalRule {
         if (key.type().holdsData() || !copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
             return Optional.empty();
         }
+        Function<ResourceKey, Optional<StoredObject>> objects = context.desiredState().templates();
         ServiceRef service = ImportNames.importedBy(copy).orElse(null);
         if (service == null) {
-            return Optional.of(Reason.Superseded.of(MemberCluster.key(context.member())));
+            return objects.apply(MemberCluster.key(context.member())).map(Reason.Superseded::of);
         }
         ResourceKey imported = service.key(ResourceType.SERVICE_IMPORTS);
-        return Stream.of(imported, service.key(ResourceType.SERVICE_EXPORTS))
-                .filter(context.desiredState()::templateExists)
-                .findFirst()
+        return objects.apply(imported)
+                .or(() -> objects.apply(service.key(ResourceType.SERVICE_EXPORTS)))
                 .map(Reason.Superseded::of)
                 .or(() ->
-                        Removal.find(
-                                        TemplateRef.of(imported, ""),
-                                        context.desiredState().templates())
+                        Removal.find(TemplateRef.named(imported), objects)
                                 .flatMap(removal -> removal.causeIn(context.member())));
     }
 
@@ -140,21 +141,25 @@ final class RemovalRule {
                                 && copy.at("spec", "replicas").asInt(1) == 0
                                 && desired.uid()
                                         .equals(ManagedMetadata.templateOf(key, copy).uid()))
-                .map(_ -> Reason.Moved.of(key));
+                .map(desired -> Reason.Moved.of(TemplateRef.of(key, desired.uid())));
     }
 
     /**
      * A template that is deleted with {@code --cascade=orphan} stays until its copies have gone.
      * One that becomes a reservation keeps its Placement.
      */
-    private static Optional<RemovalCause> ofTemplate(ResourceKey key, ApplyContext context) {
-        return context.desiredState().orphansPods(key)
-                ? Optional.of(Reason.Deleted.of(key))
-                : context.desiredState()
+    private static Optional<RemovalCause> ofTemplate(
+            ResourceKey key, Document copy, ApplyContext context) {
+        TemplateRef source = ManagedMetadata.templateOf(key, copy);
+        Optional<StoredObject> template =
+                context.desiredState()
                         .templates()
                         .apply(key)
-                        .filter(_ -> !key.type().holdsData())
-                        .flatMap(template -> ReservationAnnotation.expiry(template.content()))
-                        .map(_ -> Reason.Withdrawn.of(key));
+                        .filter(found -> TemplateRef.of(found).equals(source));
+        return context.desiredState().orphansPods(key)
+                ? template.map(Reason.Deleted::of)
+                : template.filter(_ -> !key.type().holdsData())
+                        .flatMap(found -> ReservationAnnotation.expiry(found.content()))
+                        .map(_ -> Reason.Withdrawn.of(source));
     }
 }

@@ -73,11 +73,9 @@ final class WriteControls {
     }
 
     Optional<CopyPlan.Apply> releaseIfKept(Document copy) {
-        boolean mayBeKept =
-                !KeepMark.of(copy).isEmpty() || context.controls().uses().containsKey(key);
+
         boolean releases =
-                mayBeKept
-                        && !context.isPlacedHere(key)
+                !context.isPlacedHere(key)
                         && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
                         && KeepMark.appliesTo(key)
                         && !context.desiredState().holds().unreadable().contains(key.namespace())

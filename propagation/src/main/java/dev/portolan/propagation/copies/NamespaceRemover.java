@@ -125,11 +125,11 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
 
     private ReconcileResult reconcile(CopyKey key, FederationSnapshot snapshot) {
         MemberView view = leader.views().view(key.member());
-        boolean wasDeleted =
-                Removal.find(TemplateRef.of(key.object(), ""), snapshot.objects()::find)
-                        .flatMap(Removal::deletion)
-                        .isPresent();
-        if (!wasDeleted
+        Optional<RemovalCause> cause =
+                Removal.find(TemplateRef.named(key.object()), snapshot.objects()::find)
+                        .filter(removal -> removal.deletion().isPresent())
+                        .flatMap(removal -> removal.causeIn(key.member()));
+        if (cause.isEmpty()
                 || !view.localObjects().containsKey(key.object())
                 || snapshot.objects().containsKey(key.object())
                 || !snapshot.members().containsKey(key.member())) {
@@ -149,13 +149,13 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
                             ? "the control cluster is paused"
                             : "the member is suspended");
         } else if (!snapshot.intents().isPrerequisite(key.object(), key.member())) {
-            deleteIfEmpty(key, view, waited);
+            deleteIfEmpty(key, cause.get(), view, waited);
         }
         return ReconcileResult.after(
                 Collections.min(List.of(MIN_RECHECK.plus(waited.dividedBy(4)), MAX_RECHECK)));
     }
 
-    private void deleteIfEmpty(CopyKey key, MemberView view, Duration waited) {
+    private void deleteIfEmpty(CopyKey key, RemovalCause cause, MemberView view, Duration waited) {
         Namespace namespace = Namespace.of(key.object().name());
         try {
             MemberConnection connection = connections.apply(key.member());
@@ -166,7 +166,7 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
                             .map(copy -> new NamespaceInspector.Occupant(copy, true))
                             .or(new NamespaceInspector(connection, namespace)::findOccupant);
             if (occupant.isEmpty()) {
-                delete(key, connection);
+                delete(key, cause, connection);
             } else if (!occupant.get().mayBeLeaving() || waited.compareTo(PATIENCE) > 0) {
                 retain(
                         key,
@@ -183,7 +183,7 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
         }
     }
 
-    private void delete(CopyKey key, MemberConnection connection) {
+    private void delete(CopyKey key, RemovalCause cause, MemberConnection connection) {
         if (leader.store().get(key.object(), ReadConsistency.LINEARIZABLE).isPresent()) {
             return;
         }
@@ -192,8 +192,7 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
                         ManagedMetadata.isCreatedBy(live, leader.federation())
                                 ? Optional.empty()
                                 : Optional.of("the namespace was not created by this federation");
-        new RemovalGate(connection, term, writes)
-                .delete(key.object(), RemovalCause.Reason.Deleted.of(key.object()), guard);
+        new RemovalGate(connection, term, writes).delete(key.object(), cause, guard);
         String why = "it is empty, and was deleted in the control cluster";
 
         leader.recordOnMember(

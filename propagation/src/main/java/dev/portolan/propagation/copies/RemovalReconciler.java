@@ -22,6 +22,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeepMark;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationChange;
@@ -110,8 +111,8 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         Removal after =
                 pending.with(
                         Sets.difference(temporary, pending.members().keySet()),
-                        RemovalCause.Reason.Temporary.of(template.key()));
-        if (after.deletion().isEmpty() && after.members().isEmpty()) {
+                        RemovalCause.Reason.Temporary.of(template));
+        if (after.saysNothing()) {
             sightings.remove(template);
             return ReconcileResult.write(
                     stored.map(object -> Write.delete(key, object.revision())).stream().toList());
@@ -168,20 +169,36 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
                         .find(template.key())
                         .map(TemplateRef::of)
                         .equals(Optional.of(template));
-        return new Removal(
-                template,
-                removal.templateCreated(),
-                removal.deletion()
-                        .filter(_ ->
-                                !isBack
-                                        && snapshot.members().keySet().stream()
-                                                .anyMatch(mayHaveCopy)),
-                Maps.filterKeys(
-                        removal.members(),
-                        member ->
-                                targets.contains(member)
-                                        ? temporary.contains(member)
-                                        : mayHaveCopy.test(member)));
+        ResourceKey key = template.key();
+        boolean exists = snapshot.objects().containsKey(key);
+        Predicate<Map.Entry<ClusterName, TemplateRef>> awaitsRelease =
+                kept ->
+                        KeepMark.appliesTo(key)
+                                && (!exists
+                                        || snapshot.controls()
+                                                .isAbandoned()
+                                                .test(kept.getValue().key()))
+                                && mayHaveCopy.test(kept.getKey());
+        Predicate<ClusterName> awaitsDeletion =
+                member ->
+                        targets.contains(member)
+                                ? temporary.contains(member)
+                                : mayHaveCopy.test(member);
+        Set<ClusterName> all = snapshot.members().keySet();
+        return removal.withDeletion(
+                        removal.deletion()
+                                .filter(_ -> !isBack && all.stream().anyMatch(mayHaveCopy)))
+                .withMembers(Maps.filterKeys(removal.members(), awaitsDeletion::test))
+                .withOnDelete(
+                        removal.onDelete().filter(_ -> !exists && isInPlacement(key, snapshot)))
+                .withKeptFor(Maps.filterEntries(removal.keptFor(), awaitsRelease::test));
+    }
+
+    private static boolean isInPlacement(ResourceKey key, FederationSnapshot snapshot) {
+        return ControlSettings.isPolicy(key)
+                ? snapshot.placements().values().stream()
+                        .anyMatch(user -> user.placement().policyKey().equals(Optional.of(key)))
+                : !snapshot.usersOf(key).isEmpty();
     }
 
     private boolean mayHaveCopy(Removal removal, MemberCluster member) {
@@ -201,10 +218,12 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
             return hasImport(view, new ServiceRef(key.namespace(), key.name()));
         }
         if (view.facts().syncedTypes().contains(type)
+                && !type.equals(ResourceType.VOLUME_DRILLS)
                 && !view.truncatedNamespaces().contains(key.namespace())) {
             return isCopyOf(removal, Optional.ofNullable(view.managedObjects().get(key)));
         }
         return (MemberObserver.alwaysWatches(type)
+                        || type.equals(ResourceType.VOLUME_DRILLS)
                         || member.status().appliedTypes().contains(type.toString()))
                 && readsCopy(removal, member.name());
     }
@@ -245,8 +264,12 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         }
     }
 
-    private static boolean isCopyOf(Removal removal, Optional<Document> object) {
-        return object.map(copy -> ManagedMetadata.templateOf(removal.template().key(), copy))
-                .equals(Optional.of(removal.template()));
+    private boolean isCopyOf(Removal removal, Optional<Document> object) {
+        TemplateRef template = removal.template();
+        return object.filter(copy ->
+                        removal.keptFor().isEmpty()
+                                ? ManagedMetadata.templateOf(template.key(), copy).equals(template)
+                                : ManagedMetadata.isManagedBy(copy, leader.federation()))
+                .isPresent();
     }
 }

@@ -13,9 +13,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.propagation.apply.ControlSettings;
-import dev.portolan.propagation.apply.KeptDeletions;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,14 +42,12 @@ public final class FederationFeed {
      * Returns the controller that fills the feeds.
      *
      * @param feeds returns the feed of a term
-     * @param deletions the deletions that this node has seen, also as a follower
      */
-    public static Controller<ResourceKey> controller(
-            Function<Term, FederationFeed> feeds, KeptDeletions deletions) {
+    public static Controller<ResourceKey> controller(Function<Term, FederationFeed> feeds) {
         return Controller.of(
                 "desired-state",
                 Controller.Concurrency.PER_NAMESPACE,
-                term -> feeds.apply(term).new Indexer(deletions));
+                term -> feeds.apply(term).new Indexer());
     }
 
     private synchronized void publish(FederationSnapshot snapshot) {
@@ -64,28 +60,10 @@ public final class FederationFeed {
     private final class Indexer implements Reconciler<ResourceKey> {
         private static final ResourceKey ALL = ResourceKey.of(ResourceType.PLACEMENTS, "");
 
-        private final KeptDeletions deletions = new KeptDeletions();
         private FederationIndex index = new FederationIndex();
 
-        /** Guarded by this, together with the deletions. */
-        private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
-
-        /**
-         * The source of the deletions before the first list. Its watch may deliver them after that
-         * list.
-         */
-        private final KeptDeletions earlier;
-
-        private PersistentMap<ResourceKey, StoredObject> merged = PersistentMap.empty();
-
-        Indexer(KeptDeletions earlier) {
-            this.earlier = earlier;
-        }
-
-        @Override
-        public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
-            return List.of(earlier.subscribe(_ -> enqueue.accept(ALL)));
-        }
+        /** Written only by {@link #observe}. */
+        private volatile PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
 
         @Override
         public boolean watchesAllTypes() {
@@ -93,15 +71,15 @@ public final class FederationFeed {
         }
 
         @Override
-        public synchronized void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
+        public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
             ResourceKey key = event.object().key();
             if (FederationSnapshot.includes(key.type()) && !isPolicyStatus(event)) {
+                var before = objects;
                 objects =
                         event.type() == WatchEvent.Type.DELETED
-                                ? objects.without(key)
-                                : objects.with(key, event.object());
+                                ? before.without(key)
+                                : before.with(key, event.object());
                 enqueue.accept(ALL);
-                deletions.onStoreEvent(event, objects::find);
             }
         }
 
@@ -124,22 +102,8 @@ public final class FederationFeed {
 
         @Override
         public ReconcileResult reconcile(ResourceKey all) {
-            PersistentMap<ResourceKey, StoredObject> stored;
-            PersistentMap<ResourceKey, StoredObject> deleted;
-            synchronized (this) {
-                PersistentMap<ResourceKey, StoredObject> known = earlier.objects();
-                PersistentMap.changedKeys(merged, known).stream()
-                        .flatMap(key -> known.find(key).stream())
-                        .filter(object ->
-                                !objects.containsKey(object.key())
-                                        && !deletions.objects().containsKey(object.key()))
-                        .forEach(deletions::remember);
-                merged = known;
-                stored = objects;
-                deleted = deletions.objects();
-            }
             try {
-                publish(index.update(stored, deleted));
+                publish(index.update(objects));
                 return ReconcileResult.DONE;
             } catch (RuntimeException | StackOverflowError e) {
                 index = new FederationIndex();

@@ -60,7 +60,7 @@ public final class FederationIndex {
     private PersistentMap<ResourceKey, StoredObject> objects = PersistentMap.empty();
     private final PermissionIndex permissions =
             new PermissionIndex(key -> objects.find(key), this::list);
-    private PersistentMap<ResourceKey, StoredObject> deleted = PersistentMap.empty();
+
     private PersistentMap<ClusterName, Member> members = PersistentMap.empty();
     private PersistentSet<ClusterName> suspendedMembers = PersistentSet.empty();
 
@@ -89,17 +89,12 @@ public final class FederationIndex {
     /**
      * Returns the snapshot of a later version of the objects. After an exception, the index must
      * not be used again.
-     *
-     * @param newDeleted the objects of the {@link KeptDeletions}
      */
-    public FederationSnapshot update(
-            PersistentMap<ResourceKey, StoredObject> newObjects,
-            PersistentMap<ResourceKey, StoredObject> newDeleted) {
+    public FederationSnapshot update(PersistentMap<ResourceKey, StoredObject> newObjects) {
         Set<ResourceKey> changed = new HashSet<>(PersistentMap.changedKeys(objects, newObjects));
-        changed.addAll(PersistentMap.changedKeys(deleted, newDeleted));
+
         PersistentMap<ResourceKey, StoredObject> before = objects;
         objects = newObjects;
-        deleted = newDeleted;
 
         var outdated = new PlacementIndex.Outdated();
         outdated.objects().addAll(changed);
@@ -111,7 +106,6 @@ public final class FederationIndex {
                         Sets.union(
                                 updateKinds(changed), permissions.update(changed, before::find))),
                 objects,
-                deleted,
                 this::definitionsOf,
                 outdated);
         Set<ResourceKey> protection = recovery.update(objects, members, changed);
@@ -124,7 +118,7 @@ public final class FederationIndex {
         var builder =
                 new DesiredObjectFactory(
                         objects::find, this::list, recovery::protectionOf, this::drillMembersOf);
-        var reader = new PropagationControlsReader(objects::find, deleted);
+        var reader = new PropagationControlsReader(objects::find);
         failed.removeAll(outdated.objects());
         outdated.objects().forEach(key -> isolate(key, () -> updateUnstaged(key, builder)));
         recovery.drilledNamespaces()
@@ -273,7 +267,7 @@ public final class FederationIndex {
     }
 
     private void updateUnstaged(ResourceKey key, DesiredObjectFactory builder) {
-        List<PlacedWorkload> users = placements.currentUsersOf(key);
+        List<PlacedWorkload> users = placements.usersOf(key);
         Optional<DesiredObject> desired = builder.build(key, users);
         unstaged = unstaged.updated(key, desired);
         if (desired.filter(PropagationControlsReader::isControlled).isPresent()) {
@@ -294,8 +288,7 @@ public final class FederationIndex {
 
     private void updateUses(ResourceKey key, PropagationControlsReader reader) {
         var found =
-                reader.usesOf(
-                        key, placements.allUsersOf(key), controlled::contains, permissions::of);
+                reader.usesOf(key, placements.usersOf(key), controlled::contains, permissions::of);
         uses = found.isEmpty() ? uses.without(key) : uses.with(key, found);
     }
 

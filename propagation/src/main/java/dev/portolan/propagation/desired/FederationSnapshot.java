@@ -122,7 +122,7 @@ public record FederationSnapshot(
                 .flatMap(type ->
                         store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream())
                 .forEach(object -> objects.put(object.key(), object));
-        return new FederationIndex().update(PersistentMap.copyOf(objects), PersistentMap.empty());
+        return new FederationIndex().update(PersistentMap.copyOf(objects));
     }
 
     public static boolean includes(ResourceType type) {

@@ -34,10 +34,9 @@ import java.util.stream.Stream;
  * objects whose desired state may change. Not thread-safe.
  */
 final class PlacementIndex {
-    /** The Placements that exist. */
+
     private PersistentMap<ResourceKey, PlacedWorkload> current = PersistentMap.empty();
 
-    /** The same, and those of the {@link KeptDeletions}. */
     private final Map<ResourceKey, Known> known = new HashMap<>();
 
     private PersistentIndex<ResourceKey, ResourceKey> users = PersistentIndex.empty();
@@ -54,7 +53,6 @@ final class PlacementIndex {
      * stays the same, an edit of a workload costs nothing for a ConfigMap that thousands share.
      */
     private record Influence(
-            boolean exists,
             String policy,
             boolean lostItsPolicy,
             List<ClusterName> members,
@@ -88,15 +86,9 @@ final class PlacementIndex {
         return unreadable;
     }
 
-    /** Returns the current and the remembered Placements that refer to an object. */
-    List<PlacedWorkload> allUsersOf(ResourceKey key) {
+    /** Returns the Placements that refer to an object. */
+    List<PlacedWorkload> usersOf(ResourceKey key) {
         return users.get(key).stream().map(known::get).map(Known::placed).toList();
-    }
-
-    List<PlacedWorkload> currentUsersOf(ResourceKey key) {
-        return users.get(key).stream()
-                .flatMap(placement -> current.find(placement).stream())
-                .toList();
     }
 
     /**
@@ -107,7 +99,6 @@ final class PlacementIndex {
     void update(
             Set<ResourceKey> changed,
             PersistentMap<ResourceKey, StoredObject> objects,
-            PersistentMap<ResourceKey, StoredObject> deleted,
             Function<String, List<Document>> definitions,
             Outdated outdated) {
         Set<ResourceKey> placements = new HashSet<>();
@@ -127,7 +118,6 @@ final class PlacementIndex {
         for (ResourceKey key : placements) {
             Optional<Placement> parsed =
                     objects.find(key)
-                            .or(() -> deleted.find(key))
                             .flatMap(object -> StoredObjects.parse(object, Placement::read));
             if (objects.containsKey(key) && parsed.isEmpty()) {
                 unreadable.add(key);
@@ -139,7 +129,7 @@ final class PlacementIndex {
                         String group =
                                 ResourceType.groupOf(placement.spec().workload().apiVersion());
                         var placed = PlacedWorkload.of(placement, definitions.apply(group));
-                        return describe(placed, objects.containsKey(key), objects);
+                        return describe(placed, objects);
                     });
             replace(key, next, outdated);
         }
@@ -175,9 +165,8 @@ final class PlacementIndex {
     }
 
     private static Known describe(
-            PlacedWorkload placed,
-            boolean exists,
-            PersistentMap<ResourceKey, StoredObject> objects) {
+            PlacedWorkload placed, PersistentMap<ResourceKey, StoredObject> objects) {
+
         Optional<StoredObject> template = objects.find(placed.workload());
         Set<ResourceKey> references =
                 Stream.concat(
@@ -193,7 +182,6 @@ final class PlacementIndex {
                 placed,
                 ImmutableCopy.of(references),
                 new Influence(
-                        exists,
                         spec.policy(),
                         placed.placement().lostItsPolicy(),
                         placed.members(),
@@ -214,9 +202,7 @@ final class PlacementIndex {
     private void replace(ResourceKey key, Optional<Known> next, Outdated outdated) {
         Optional<Known> before = Optional.ofNullable(known.get(key));
         known.compute(key, (_, _) -> next.orElse(null));
-        current =
-                current.updated(
-                        key, next.filter(entry -> entry.influence().exists()).map(Known::placed));
+        current = current.updated(key, next.map(Known::placed));
         outdated.placements().add(key);
         next.ifPresent(entry -> outdated.objects().add(entry.placed().workload()));
         if (!before.map(Known::influence).equals(next.map(Known::influence))

@@ -12,6 +12,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -280,7 +282,7 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
         boolean allWritten = true;
         for (var write : plan.writes().entrySet()) {
             var copy = new CopyKey(key.member(), write.getKey());
-            if (!tryWrite(copy, write.getValue())) {
+            if (!tryWrite(copy, write.getValue(), input)) {
                 allWritten = false;
                 Document live = input.supplements().get(copy.object());
                 // The changed policy may have revoked what the old supplement admits.
@@ -290,7 +292,7 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                                 .filter(version ->
                                         !version.equals(SupplementPlanner.policyVersionOf(live)))
                                 .isPresent()) {
-                    var _ = tryWrite(copy, Optional.empty());
+                    var _ = tryWrite(copy, Optional.empty(), input);
                 }
             }
         }
@@ -369,7 +371,8 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
     }
 
     /** A refused write must not keep the addresses of former pods in other supplements. */
-    private boolean tryWrite(CopyKey key, Optional<Document> supplement) {
+    private boolean tryWrite(
+            CopyKey key, Optional<Document> supplement, SupplementPlanner.Input input) {
         MemberConnection connection = connections.apply(key.member());
         try {
             if (supplement.isPresent()) {
@@ -380,12 +383,11 @@ public final class RemotePeerReconciler implements Reconciler<RemotePeerReconcil
                                 key.object(),
                                 () -> connection.apply(supplement.get(), term, ONLY_SUPPLEMENTS));
             } else {
+                Document live = Objects.requireNonNull(input.supplements().get(key.object()));
+                RemovalCause cause =
+                        RemovalCause.Reason.Outdated.of(TemplateRef.of(POLICIES, live));
                 new RemovalGate(connection, term, observer)
-                        .delete(
-                                key.object(),
-                                RemovalCause.Reason.Superseded.of(
-                                        "the NetworkPolicy or its set of peers"),
-                                ONLY_SUPPLEMENTS);
+                        .delete(key.object(), cause, ONLY_SUPPLEMENTS);
             }
             return true;
         } catch (MemberException e) {

@@ -221,11 +221,16 @@ final class SupplementPlanner {
                 room);
     }
 
-    /** Leaves out cluster-scoped workloads, whose pods may be in any namespace. */
-    private static Stream<PeerSelectors.Pod> podsOf(
-            Collection<ResourceKey> workloads, Input input) {
+    /**
+     * Leaves out cluster-scoped workloads, whose pods may be in any namespace, and other namespaces
+     * whose labels are unknown. A restored state may lack the policy's own namespace.
+     */
+    private Stream<PeerSelectors.Pod> podsOf(Collection<ResourceKey> workloads, Input input) {
+        Map<String, String> ownLabels = Map.of("kubernetes.io/metadata.name", namespace.name());
         return workloads.stream()
-                .filter(workload -> input.namespaceLabels().containsKey(workload.namespace()))
+                .filter(workload ->
+                        workload.namespace().equals(namespace)
+                                || input.namespaceLabels().containsKey(workload.namespace()))
                 .flatMap(workload ->
                         input.pods().orElse(Map.of()).getOrDefault(workload, List.of()).stream()
                                 .map(pod ->
@@ -233,7 +238,7 @@ final class SupplementPlanner {
                                                 workload.namespace(),
                                                 input.namespaceLabels()
                                                         .getOrDefault(
-                                                                workload.namespace(), Map.of()),
+                                                                workload.namespace(), ownLabels),
                                                 pod.labels(),
                                                 pod.addresses())));
     }

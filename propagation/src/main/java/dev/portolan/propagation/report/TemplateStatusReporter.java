@@ -2,9 +2,12 @@ package dev.portolan.propagation.report;
 
 import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.placement.UnhealthyMember;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.Write;
@@ -14,6 +17,7 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -130,12 +135,15 @@ public record TemplateStatusReporter(LeaderContext leader)
 
     private static boolean mayHaveCopies(
             ResourceKey key, FederationSnapshot snapshot, Map<ClusterName, MemberView> views) {
+        TemplateRef template = TemplateRef.of(snapshot.objects().find(key).orElseThrow());
+        Predicate<@Nullable Document> isCopy =
+                copy -> copy != null && ManagedMetadata.templateOf(key, copy).equals(template);
         return snapshot.desired(key).isPresent()
                 || snapshot.members().keySet().stream()
                         .map(views::get)
                         .anyMatch(view ->
                                 view == null
                                         || !view.observed()
-                                        || view.managedObjects().containsKey(key));
+                                        || isCopy.test(view.managedObjects().get(key)));
     }
 }

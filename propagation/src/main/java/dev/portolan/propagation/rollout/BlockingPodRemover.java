@@ -6,6 +6,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
@@ -79,7 +80,8 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
                         .orElse(List.of());
         boolean allDeleted = true;
         for (ForcedRollback.Deletion deletion : deletions) {
-            allDeleted &= delete(key, deletion);
+            String uid = snapshot.desired(key.object()).orElseThrow().uid();
+            allDeleted &= delete(key, deletion, TemplateRef.of(key.object(), uid));
         }
         if (!allDeleted) {
             return ReconcileResult.RETRY;
@@ -90,10 +92,10 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
                 : ReconcileResult.after(Duration.ofSeconds(1));
     }
 
-    private boolean delete(CopyKey copy, ForcedRollback.Deletion deletion) {
+    private boolean delete(CopyKey copy, ForcedRollback.Deletion deletion, TemplateRef template) {
         String pod = "pod " + deletion.pod().name() + " in " + copy.member();
         try {
-            send(copy, deletion);
+            send(copy, deletion, template);
             planner.onDeleted(copy.member(), deletion);
         } catch (MemberException e) {
             leader.warn(
@@ -105,13 +107,13 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
         return true;
     }
 
-    private void send(CopyKey copy, ForcedRollback.Deletion deletion) {
+    private void send(CopyKey copy, ForcedRollback.Deletion deletion, TemplateRef template) {
         MemberConnection.WriteGuard guard =
                 live ->
                         deletion.pod().stillBlocks(live)
                                 ? Optional.empty()
                                 : Optional.of("has been replaced or is ready");
         new RemovalGate(connections.apply(copy.member()), term, writes)
-                .delete(deletion.podKey(), RemovalCause.Reason.RolledBack.of(copy.object()), guard);
+                .delete(deletion.podKey(), RemovalCause.Reason.RolledBack.of(template), guard);
     }
 }

@@ -9,21 +9,15 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.propagation.apply.KeptDeletions;
-import dev.portolan.propagation.desired.FederationSnapshot;
 
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * Maintains, on every node, the state that a new leader needs at once: a connection to each member,
- * and the recent deletions.
- */
+/** Maintains a connection to each member on every node, because a new leader needs it at once. */
 final class ConnectionReconciler implements Reconciler<ClusterName> {
 
     private final MemberConnectionRegistry connections;
-    private final Consumer<WatchEvent> deletions;
 
     /** The name and the Secret of each member. */
     private final Informer<Map.Entry<String, ResourceKey>> members =
@@ -34,15 +28,14 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
     private final Informer<Map.Entry<String, ResourceKey>>.Index<ResourceKey> bySecret =
             members.indexBy(Map.Entry::getValue);
 
-    ConnectionReconciler(MemberConnectionRegistry connections, KeptDeletions deletions) {
+    ConnectionReconciler(MemberConnectionRegistry connections) {
 
         this.connections = connections;
-        this.deletions = deletions.newObserver();
     }
 
     @Override
-    public boolean watchesAllTypes() {
-        return true;
+    public List<ResourceType> types() {
+        return List.of(ResourceType.SECRETS, ResourceType.MEMBER_CLUSTERS);
     }
 
     /** Enqueues all known members, because a new list does not report those that were deleted. */
@@ -55,14 +48,11 @@ final class ConnectionReconciler implements Reconciler<ClusterName> {
     @Override
     public void observe(WatchEvent event, Consumer<ClusterName> enqueue) {
         ResourceKey key = event.object().key();
-        if (FederationSnapshot.includes(key.type())) {
-            deletions.accept(event);
-        }
+
         if (key.type().equals(ResourceType.SECRETS)) {
             bySecret.get(key)
                     .forEach(member -> ClusterName.tryParse(member.getKey()).ifPresent(enqueue));
-        } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)
-                && event.changes(member -> member.at("spec"))) {
+        } else if (event.changes(member -> member.at("spec"))) {
             members.observe(event);
             ClusterName.tryParse(key.name()).ifPresent(enqueue);
         }

@@ -35,7 +35,6 @@ import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.propagation.apply.CopyKey;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.apply.ManifestApplier;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.copies.ApplySummary;
@@ -119,7 +118,6 @@ public final class MembersRuntime implements AutoCloseable {
     private final ClusterIdentities identities;
     private final PauseGate gate;
     private final ControllerAudit audit;
-    private final KeptDeletions deletions = new KeptDeletions();
 
     private final MemberSessions sessions;
 
@@ -166,7 +164,7 @@ public final class MembersRuntime implements AutoCloseable {
         identities = new ClusterIdentities(store);
         leadership.onChange(this::forgetEndedTerms);
         Controller<ClusterName> connector =
-                ofMembers("connections", _ -> new ConnectionReconciler(connections, deletions));
+                ofMembers("connections", _ -> new ConnectionReconciler(connections));
         connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
         controllers =
                 host.driver().apply(ports, leaderControllers(limitedStore, writes, extensions));
@@ -195,7 +193,7 @@ public final class MembersRuntime implements AutoCloseable {
         Ticker ticker = extensions.host().ticker();
         var sightings = new LeaseSightings(ticker, options.heartbeatTimeout());
         return List.of(
-                FederationFeed.controller(term -> contextOf(term).feed(), deletions),
+                FederationFeed.controller(term -> contextOf(term).feed()),
                 ofMembers(
                                 "health",
                                 term ->

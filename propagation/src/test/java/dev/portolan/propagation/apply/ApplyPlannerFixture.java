@@ -104,8 +104,7 @@ abstract class ApplyPlannerFixture {
                 .map(copy -> ManagedMetadata.templateOf(copy.getKey(), copy.getValue()))
                 .filter(template -> Removal.key(template).equals(key))
                 .findAny()
-                .map(template ->
-                        new Removal(template, Optional.empty(), Optional.of(deletion), Map.of()))
+                .map(template -> Removal.of(template).withDeletion(Optional.of(deletion)))
                 .map(removal -> StoredObject.derived(key, Revision.ZERO, removal.toDocument()));
     }
 

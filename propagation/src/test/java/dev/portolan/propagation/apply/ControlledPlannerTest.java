@@ -15,15 +15,16 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.propagation.desired.FederationIndex;
 import dev.portolan.propagation.desired.FederationSnapshot;
@@ -48,7 +49,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
 
     private final Map<ResourceKey, StoredObject> objects = new TreeMap<>();
     private final Set<ResourceKey> protectedWorkloads = new HashSet<>();
-    private KeptDeletions deletions = new KeptDeletions();
+
     private FederationIndex index = new FederationIndex();
     private long revision;
 
@@ -171,19 +172,9 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
         settle();
 
         objects.clear();
-        deletions = new KeptDeletions();
+
         index = new FederationIndex();
 
-        assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
-    }
-
-    @Test
-    void copiesAreKeptIfTheDeletionComesBeforeTheirMarks() {
-        annotate(WEB, "on-delete", "Keep");
-        delete(WEB);
-        assertThat(writes()).containsEntry(WEB, "RELEASE");
-
-        delete(key(ResourceType.PLACEMENTS, "web-deployment"));
         assertThat(writes()).isEqualTo(Map.of(WEB, "RELEASE", SETTINGS, "RELEASE"));
     }
 
@@ -476,8 +467,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private ApplyContext controlledContext() {
-        FederationSnapshot snapshot =
-                index.update(PersistentMap.copyOf(objects), deletions.objects());
+        FederationSnapshot snapshot = index.update(PersistentMap.copyOf(objects));
         Map<ResourceKey, DesiredObject> byKey = new HashMap<>(snapshot.intents().byKey());
         protectedWorkloads.forEach(
                 key -> byKey.compute(key, (_, desired) -> desired.withProtection(true, Map.of())));
@@ -616,12 +606,9 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
     }
 
     private void delete(ResourceKey key) {
-        deletions.onStoreEvent(
-                new WatchEvent(
-                        WatchEvent.Type.DELETED,
-                        new Revision(++revision),
-                        objects.remove(key),
-                        Optional.empty()),
-                other -> Optional.ofNullable(objects.get(other)));
+        KeepRule.settingOf(objects.remove(key))
+                .map(setting ->
+                        Removal.of(TemplateRef.named(key)).withOnDelete(Optional.of(setting)))
+                .ifPresent(removal -> put(ResourceType.REMOVALS, removal.toDocument()));
     }
 }

@@ -13,7 +13,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.propagation.desired.FederationSnapshot;
@@ -32,10 +31,6 @@ public final class DesiredStateOracle {
     public DesiredStateOracle(ResourceStore store) {
         this.store = store;
         controls = new FullControlsReader(store);
-    }
-
-    public void onStoreEvent(WatchEvent event) {
-        controls.onStoreEvent(event);
     }
 
     /** Checks a snapshot of the current store, which must have no staged workloads. */
@@ -69,8 +64,7 @@ public final class DesiredStateOracle {
                                 placements,
                                 placement -> FullDesiredState.workloadKey(placement, List.of())),
                         state,
-                        list(ResourceType.MEMBER_CLUSTERS).map(MemberCluster::read),
-                        List.of());
+                        list(ResourceType.MEMBER_CLUSTERS).map(MemberCluster::read));
 
         assertThat(snapshot.intents().byKey()).containsExactlyInAnyOrderEntriesOf(state.byKey());
         assertThat(snapshot.controls().uses()).containsExactlyInAnyOrderEntriesOf(expected.uses());

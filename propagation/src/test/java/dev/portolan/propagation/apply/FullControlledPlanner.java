@@ -76,10 +76,8 @@ final class FullControlledPlanner {
     }
 
     private void releaseIfKept(ResourceKey key, Document copy) {
-        boolean mayBeKept =
-                !KeepMark.of(copy).isEmpty() || context.controls().uses().containsKey(key);
-        if (mayBeKept
-                && !isPlacedHere(key)
+
+        if (!isPlacedHere(key)
                 && !copy.has("metadata", "labels", ManagedMetadata.DERIVED)
                 && KeepMark.appliesTo(key)
                 && !context.desiredState().holds().unreadable().contains(key.namespace())

@@ -1,13 +1,14 @@
 package dev.portolan.propagation.apply;
 
 import com.google.common.base.Suppliers;
-import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
@@ -24,13 +25,11 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.JobOutcome;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,25 +43,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The oracle of {@link PropagationControlsReader} and {@link KeptDeletions}: it reads the whole
- * store.
- */
+/** The oracle of {@link PropagationControlsReader} : it reads the whole store. */
 public final class FullControlsReader {
     private static final Logger LOG = LoggerFactory.getLogger(FullControlsReader.class);
-    private static final Duration DELETION_MEMORY = Duration.ofHours(1);
-    private static final long MAX_REMEMBERED_BYTES = 16L << 20;
 
     private final ResourceStore store;
     private final LoadingCache<StoredObject, Settings> parsed =
             CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(Settings::of));
-    private final Cache<ResourceKey, StoredObject> deleted =
-            CacheBuilder.newBuilder()
-                    .expireAfterWrite(DELETION_MEMORY)
-                    .maximumWeight(MAX_REMEMBERED_BYTES)
-                    .weigher((ResourceKey _, StoredObject object) ->
-                            Math.toIntExact(object.content().memoryBytes()))
-                    .build();
 
     /**
      * The controls that one template or policy sets.
@@ -130,39 +117,13 @@ public final class FullControlsReader {
         this.store = store;
     }
 
-    /** Remembers the deletion of an object that asks to keep copies. Does not block. */
-    public void onStoreEvent(WatchEvent event) {
-        StoredObject object = event.object();
-        if (event.type() == WatchEvent.Type.ADDED) {
-            deleted.invalidate(object.key());
-        } else if (event.type() == WatchEvent.Type.DELETED && concernsKeeping(object)) {
-            deleted.put(object.key(), object);
-        }
-    }
-
-    private boolean concernsKeeping(StoredObject object) {
-        if (!object.key().type().equals(ResourceType.PLACEMENTS)) {
-            return parsed.getUnchecked(object).onDelete().isPresent();
-        }
-        try {
-            Placement placement = Placement.read(object.content());
-            return placement
-                            .objects(FullDesiredState.workloadKey(placement, List.of()))
-                            .anyMatch(key -> settings(key).keeps())
-                    || policySettings(placement).keeps();
-        } catch (DocumentException e) {
-            return false; // an unreadable Placement has propagated nothing
-        }
-    }
-
     /**
      * @param placements the Placements, by the key of the placed object
      */
     public PropagationControls read(
             Map<ResourceKey, Placement> placements,
             FullDesiredState desired,
-            Stream<MemberCluster> members,
-            List<Document> definitions) {
+            Stream<MemberCluster> members) {
         Map<ResourceKey, Settings> policies = new HashMap<>();
         for (ResourceType type : POLICY_TYPES) {
             store.list(type, Namespace.NONE, ReadConsistency.LOCAL)
@@ -182,10 +143,7 @@ public final class FullControlsReader {
                         controlled.add(key);
                     }
                 });
-        boolean isUnused =
-                controlled.isEmpty()
-                        && deleted.size() == 0
-                        && policies.values().stream().allMatch(Settings.NONE::equals);
+
         Supplier<Set<ResourceKey>> placed =
                 Suppliers.memoize(() -> placedObjects(placements, policies.keySet(), desired));
         Map<Namespace, List<Map.Entry<ResourceKey, Settings>>> suspendedPolicies =
@@ -193,7 +151,7 @@ public final class FullControlsReader {
                         .filter(policy -> policy.getValue().suspend())
                         .collect(Collectors.groupingBy(policy -> policy.getKey().namespace()));
         return new PropagationControls(
-                isUnused ? Map.of() : uses(placements, controlled, definitions),
+                uses(placements, controlled),
                 awaitingStart,
                 members.filter(member -> member.spec().suspend())
                         .map(MemberCluster::name)
@@ -212,22 +170,18 @@ public final class FullControlsReader {
     }
 
     private Map<ResourceKey, List<PropagationControls.Use>> uses(
-            Map<ResourceKey, Placement> current,
-            Set<ResourceKey> controlled,
-            List<Document> definitions) {
+            Map<ResourceKey, Placement> current, Set<ResourceKey> controlled) {
         Map<ResourceKey, Placement> all = new TreeMap<>(current);
-        for (StoredObject object : deleted.asMap().values()) {
-            if (object.key().type().equals(ResourceType.PLACEMENTS)) {
-                Placement placement = Placement.read(object.content());
-                all.putIfAbsent(FullDesiredState.workloadKey(placement, definitions), placement);
-            }
-        }
+
         Set<ResourceKey> affected = new HashSet<>(controlled);
         all.forEach((workload, placement) -> {
+            placement
+                    .objects(workload)
+                    .filter(key -> use(key, workload, placement).keptFor().isPresent())
+                    .forEach(affected::add);
             if (controlled.contains(workload)
-                    || !current.containsKey(workload)
-                    || deleted.asMap().containsKey(workload)
-                    || !policySettings(placement).equals(Settings.NONE)) {
+                    || (placement.policyKey().flatMap(this::stored).isPresent()
+                            && !policySettings(placement).equals(Settings.NONE))) {
                 placement.objects(workload).forEach(affected::add);
             }
         });
@@ -238,25 +192,20 @@ public final class FullControlsReader {
                         .filter(affected::contains)
                         .forEach(key ->
                                 uses.computeIfAbsent(key, _ -> new ArrayList<>())
-                                        .add(
-                                                use(
-                                                        key,
-                                                        workload,
-                                                        placement,
-                                                        current.containsKey(workload)))));
+                                        .add(use(key, workload, placement))));
         return uses;
     }
 
-    /** Of a deleted Placement, template or policy, only the wish to keep the copies counts. */
+    /** Of a deleted template or policy, only the wish to keep the copies counts. */
     private PropagationControls.Use use(
-            ResourceKey key, ResourceKey workload, Placement placement, boolean isCurrent) {
+            ResourceKey key, ResourceKey workload, Placement placement) {
         Settings own = settings(key);
         Settings template = settings(workload);
         Settings policy = policySettings(placement);
         Optional<String> suspendedBy = Optional.empty();
-        if (isCurrent && template.suspend()) {
+        if (template.suspend()) {
             suspendedBy = Optional.of(PropagationControls.ANNOTATION_SOURCE);
-        } else if (isCurrent && policy.suspend()) {
+        } else if (policy.suspend()) {
             suspendedBy = Optional.of(placement.spec().policy());
         }
         boolean inheritsKeep =
@@ -271,7 +220,7 @@ public final class FullControlsReader {
                 suspendedBy,
                 own.suspend(),
                 own.keeps() ? Optional.of(key) : Optional.of(workload).filter(_ -> inheritsKeep),
-                isCurrent ? policy.drift() : DriftRule.CORRECT);
+                policy.drift());
     }
 
     private Optional<String> unplacedSuspension(
@@ -320,13 +269,12 @@ public final class FullControlsReader {
         return stored(key)
                 .map(parsed::getUnchecked)
                 .or(() ->
-                        Optional.ofNullable(deleted.getIfPresent(key))
-                                .map(parsed::getUnchecked)
+                        Removal.find(TemplateRef.named(key), this::stored)
                                 .map(last ->
                                         new Settings(
                                                 false,
                                                 last.onDelete(),
-                                                last.drift(),
+                                                DriftRule.CORRECT,
                                                 false,
                                                 List.of())))
                 .orElse(Settings.NONE);

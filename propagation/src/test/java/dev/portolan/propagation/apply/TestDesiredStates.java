@@ -48,6 +48,8 @@ final class TestDesiredStates {
                         ManagedMetadata.templateOf(key, copy),
                         Optional.empty(),
                         Optional.of(new Removal.Deletion(Revision.ZERO, false)),
+                        Map.of(),
+                        Optional.empty(),
                         Map.of());
         var stored =
                 StoredObject.derived(

@@ -18,7 +18,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.DisruptionBudget;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AutoClose;
@@ -193,8 +192,7 @@ class DisruptionBudgetTest {
                 default -> runDisruptionController(member);
             }
             if (step % 100 == 99) {
-                federation =
-                        new ModelFederation(store, members, new KeptDeletions(), federation.now());
+                federation = new ModelFederation(store, members, federation.now());
             }
             federation.advance(Duration.ofSeconds(random.nextInt(15)));
             assertThat(ALL.stream().mapToInt(name -> healthy.get(name) - allowedIn(name)).sum())
@@ -318,7 +316,7 @@ class DisruptionBudgetTest {
                 "'selector': {'matchLabels': {'app': 'web'}}, " + amount);
         place("apps/v1", "Deployment", replicas, targets);
         place("policy/v1", "PodDisruptionBudget", 0, targets);
-        federation = new ModelFederation(store, members, new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, members, Instant.EPOCH);
         federation.advance(Duration.ZERO);
     }
 

@@ -13,7 +13,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AfterEach;
@@ -48,9 +47,7 @@ class FirstStatusTest {
                             "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
                                     .formatted(member)));
         }
-        federation =
-                new ModelFederation(
-                        store, Map.of(FRA, fra, AMS, ams), new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, Map.of(FRA, fra, AMS, ams), Instant.EPOCH);
         federation.watchesLag = true;
         federation.advance(Duration.ZERO);
         federation.stalledWatches.add(AMS);

@@ -39,7 +39,6 @@ import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyWriter;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.disruption.BudgetReconciler;
@@ -99,11 +98,8 @@ final class ModelFederation implements CopyWriter {
     private final ControllerAudit audit = new ControllerAudit(metrics);
     private final Map<String, List<ResourceStore.Subscription>> subscriptions = new HashMap<>();
 
-    ModelFederation(
-            ResourceStore store,
-            Map<ClusterName, ModelMember> members,
-            KeptDeletions deletions,
-            Instant start) {
+    ModelFederation(ResourceStore store, Map<ClusterName, ModelMember> members, Instant start) {
+
         this.members = members;
         this.start = start;
         EventSink events =
@@ -127,7 +123,7 @@ final class ModelFederation implements CopyWriter {
                         new Term(1),
                         events,
                         List.of(
-                                FederationFeed.controller(_ -> leader.feed(), deletions),
+                                FederationFeed.controller(_ -> leader.feed()),
                                 audit.controller(),
                                 counted(
                                         "derived",

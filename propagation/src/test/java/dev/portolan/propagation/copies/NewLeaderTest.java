@@ -10,7 +10,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AutoClose;
@@ -68,10 +67,7 @@ class NewLeaderTest {
         var fra = new ModelMember(FRA);
         var federation =
                 new ModelFederation(
-                        store,
-                        Map.of(FRA, fra, AMS, new ModelMember(AMS)),
-                        new KeptDeletions(),
-                        Instant.EPOCH);
+                        store, Map.of(FRA, fra, AMS, new ModelMember(AMS)), Instant.EPOCH);
 
         federation.stalledWatches.add(AMS);
         federation.advance(Duration.ZERO);

@@ -11,7 +11,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ControlFinding;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AfterEach;
@@ -47,9 +46,7 @@ class OrphanedPodsTest {
                             "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
                                     .formatted(name)));
         }
-        federation =
-                new ModelFederation(
-                        store, Map.of(FRA, fra, LON, lon), new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, Map.of(FRA, fra, LON, lon), Instant.EPOCH);
         federation.watchesLag = true;
     }
 

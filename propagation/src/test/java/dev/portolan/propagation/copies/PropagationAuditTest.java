@@ -12,7 +12,6 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +44,6 @@ class PropagationAuditTest {
                     new ModelFederation(
                             store,
                             Map.of(fra, new ModelMember(fra)),
-                            new KeptDeletions(),
                             Instant.EPOCH.plusSeconds(60));
             federation.advance(Duration.ZERO);
             federation.advance(Duration.ofMinutes(6));

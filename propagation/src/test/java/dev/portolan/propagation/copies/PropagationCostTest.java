@@ -19,7 +19,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.ModelMember;
 
@@ -134,11 +133,7 @@ class PropagationCostTest {
 
     private static ModelFederation lead(ResourceStore store, ModelMember member) {
         var federation =
-                new ModelFederation(
-                        store,
-                        Map.of(FRA, member),
-                        new KeptDeletions(),
-                        Instant.EPOCH.plusSeconds(60));
+                new ModelFederation(store, Map.of(FRA, member), Instant.EPOCH.plusSeconds(60));
         federation.watchesLag = true;
         federation.advance(Duration.ZERO);
         return federation;

@@ -11,7 +11,6 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -20,7 +19,6 @@ import dev.portolan.model.simulation.Seeds;
 import dev.portolan.propagation.apply.ApplyPlan;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.DesiredStateOracle;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
@@ -67,19 +65,10 @@ class PropagationOracleTest {
                         RandomEdits.MEMBERS.stream().map(ClusterName::new).toList(),
                         ModelMember::new);
         var oracle = new DesiredStateOracle(store);
-        var deletions = new KeptDeletions();
-        var federation = new ModelFederation(store, members, deletions, START);
+
+        var federation = new ModelFederation(store, members, START);
         federation.watchesLag = seed % 4 == 0;
-        var edits =
-                new RandomEdits(
-                        store,
-                        random,
-                        stages,
-                        event -> {
-                            oracle.onStoreEvent(event);
-                            deletions.onStoreEvent(
-                                    event, key -> store.get(key, ReadConsistency.LOCAL));
-                        });
+        var edits = new RandomEdits(store, random, stages);
         edits.populate();
         for (int step = 0; step < STEPS; step++) {
             edits.edit();
@@ -99,7 +88,7 @@ class PropagationOracleTest {
             }
             checkStatus(federation);
             if (random.nextInt(STEPS) == 0) {
-                federation = new ModelFederation(store, members, deletions, federation.now());
+                federation = new ModelFederation(store, members, federation.now());
                 federation.watchesLag = seed % 4 == 0;
             }
         }

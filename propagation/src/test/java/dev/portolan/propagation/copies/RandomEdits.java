@@ -10,14 +10,12 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -46,17 +44,13 @@ final class RandomEdits {
     private final ResourceStore store;
     private final Random random;
     private final boolean stages;
-    private final Consumer<WatchEvent> events;
+
     private String namespace = "shop";
 
-    /**
-     * @param events receives each creation and deletion
-     */
-    RandomEdits(ResourceStore store, Random random, boolean stages, Consumer<WatchEvent> events) {
+    RandomEdits(ResourceStore store, Random random, boolean stages) {
         this.store = store;
         this.random = random;
         this.stages = stages;
-        this.events = events;
     }
 
     void populate() {
@@ -250,14 +244,6 @@ final class RandomEdits {
                         before.isEmpty()
                                 ? Write.create(key, content)
                                 : Write.update(key, merged, before.get().revision()));
-        if (before.isEmpty()) {
-            events.accept(
-                    new WatchEvent(
-                            WatchEvent.Type.ADDED,
-                            store.revision(),
-                            store.get(key, ReadConsistency.LOCAL).orElseThrow(),
-                            Optional.empty()));
-        }
     }
 
     private void delete(ResourceType type) {
@@ -266,12 +252,6 @@ final class RandomEdits {
         if (!objects.isEmpty()) {
             StoredObject object = pick(objects);
             var _ = store.write(Write.delete(object.key(), object.revision()));
-            events.accept(
-                    new WatchEvent(
-                            WatchEvent.Type.DELETED,
-                            store.revision(),
-                            object,
-                            Optional.of(object)));
         }
     }
 

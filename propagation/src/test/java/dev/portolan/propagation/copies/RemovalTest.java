@@ -4,6 +4,9 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Collections2;
+
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
@@ -17,20 +20,26 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.propagation.apply.CopyKey;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +52,7 @@ class RemovalTest {
     private static final ResourceKey SETTINGS = key(ResourceType.CONFIG_MAPS, "settings");
     private static final ResourceKey DATA = key(ResourceType.VOLUME_CLAIMS, "data");
     private static final ResourceKey PLACEMENT = key(ResourceType.PLACEMENTS, "db-statefulset");
+    private static final ResourceKey POLICY = key(ResourceType.PLACEMENT_POLICIES, "all");
 
     private final ModelMember fra = new ModelMember(FRA);
     private final ModelMember lon = new ModelMember(LON);
@@ -124,12 +134,7 @@ class RemovalTest {
         settle();
         assertThat(strays()).contains(new StrayCopy(TemplateRef.of(SETTINGS, "first"), true));
 
-        put(
-                ResourceType.REMOVALS,
-                Removal.of(TemplateRef.of(SETTINGS, "first"))
-                        .with(List.of(FRA), Reason.Requested.of(SETTINGS))
-                        .toDocument());
-        settle();
+        requestDeletion(SETTINGS);
 
         assertThat(federation.writes).containsExactly("fra: DELETE " + SETTINGS);
     }
@@ -158,18 +163,7 @@ class RemovalTest {
 
     @Test
     void aWorkloadThatBecomesAReservationStops() {
-        Document reservation =
-                federation
-                        .snapshot()
-                        .objects()
-                        .get(DB)
-                        .content()
-                        .edit(root ->
-                                root.withObject("/metadata/annotations")
-                                        .put(
-                                                "portolan.dev/reserved-until",
-                                                "2099-01-01T00:00:00Z"));
-        var _ = store.write(new Write.Update(DB, reservation, Optional.empty()));
+        annotate(DB, "portolan.dev/reserved-until", "2099-01-01T00:00:00Z");
         settle();
 
         assertThat(fra.find(DB).orElseThrow().at("spec", "replicas").asInt(1)).isZero();
@@ -192,12 +186,7 @@ class RemovalTest {
     @Test
     void anAdministratorDeletesOneStray() {
         restoreEmptyBackup();
-        put(
-                ResourceType.REMOVALS,
-                Removal.of(TemplateRef.of(DATA, "first"))
-                        .with(List.of(FRA), Reason.Requested.of(DATA))
-                        .toDocument());
-        settle();
+        requestDeletion(DATA);
 
         assertThat(federation.writes).containsExactly("fra: DELETE " + DATA);
         assertThat(strays()).extracting(StrayCopy::key).containsExactlyInAnyOrder(DB, SETTINGS);
@@ -327,6 +316,132 @@ class RemovalTest {
         assertThat(removals()).isEmpty();
     }
 
+    static Collection<List<ResourceKey>> ordersOfDeletion() {
+        return Collections2.permutations(List.of(POLICY, DB, PLACEMENT, DATA));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ordersOfDeletion")
+    void aWishToKeepOutlastsAnOutageAndALeader(List<ResourceKey> order) {
+        fra.toggleReady();
+        settle();
+        keepByPolicy();
+        order.forEach(this::delete);
+        elect();
+        fra.toggleReady();
+        settle();
+
+        assertThat(federation.writes)
+                .containsExactlyInAnyOrder(
+                        "fra: RELEASE " + DB, "fra: RELEASE " + SETTINGS, "fra: RELEASE " + DATA);
+        assertThat(removals()).isEmpty();
+    }
+
+    @Test
+    void aDeletedClaimIsKeptAlthoughThePlacementNoLongerListsIt() {
+        fra.toggleReady();
+        settle();
+        annotate(DB, "portolan.dev/on-delete", "Keep");
+        delete(DATA);
+        edit(PLACEMENT, root -> root.withArray("/spec/dependencies").remove(1));
+        elect();
+        fra.toggleReady();
+        settle();
+
+        assertThat(federation.writes).contains("fra: RELEASE " + DATA);
+    }
+
+    @Test
+    void copiesAreKeptIfTheDeletionComesBeforeTheirMarks() {
+        annotate(DB, "portolan.dev/on-delete", "Keep");
+        delete(DB);
+        assertThat(federation.writes).contains("fra: RELEASE " + DB);
+        delete(PLACEMENT);
+        assertThat(federation.writes).contains("fra: RELEASE " + SETTINGS);
+    }
+
+    @Test
+    void aDeletedTemplateStillOverridesItsPolicy() {
+        keepByPolicy();
+        annotate(DB, "portolan.dev/on-delete", "Delete");
+        delete(DB);
+
+        assertThat(fra.keys()).doesNotContain(DB);
+    }
+
+    @Test
+    void theWishOfAnEarlierTemplateKeepsNothing() {
+        annotate(DB, "portolan.dev/on-delete", "Keep");
+        Stream.of(DB, SETTINGS, DATA)
+                .forEach(key -> store.write(new Write.Delete(key, Optional.empty())));
+        createTemplates("second");
+        federation.advance(Duration.ZERO);
+        delete(DATA, PLACEMENT, DB);
+
+        assertThat(fra.keys()).doesNotContain(DB, SETTINGS, DATA);
+    }
+
+    @Test
+    void aReservationStopsNoStrayOfItsName() {
+        restoreEmptyBackup();
+        createTemplates("second");
+        annotate(DB, "portolan.dev/reserved-until", "2099-01-01T00:00:00Z");
+        settle();
+
+        assertThat(federation.writes).isEmpty();
+    }
+
+    @Test
+    void theEndOfADrillIsRecordedUntilItsObjectHasGone() {
+        Document operation =
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'drill'},
+                         'spec': {'application': 'db', 'type': 'Drill'},
+                         'status': {'phase': 'Running', 'target': 'lon', 'startTime': '2026-01-01T00:00:00Z'}}
+                        """);
+        ResourceKey drill = VolumeDrill.keyOf(RecoveryOperation.read(operation));
+        put(ResourceType.RECOVERY_OPERATIONS, operation);
+        lon.put(
+                drill.type(),
+                json("{'metadata': {'namespace': 'shop', 'name': '%s'}}".formatted(drill.name())));
+        delete(key(ResourceType.RECOVERY_OPERATIONS, "drill"));
+        assertThat(removals()).containsExactly(drill);
+
+        lon.delete(drill);
+        settle();
+        assertThat(removals()).isEmpty();
+    }
+
+    private void keepByPolicy() {
+        put(
+                POLICY.type(),
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'all'},
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}],
+                                  'propagation': {'onDelete': 'Keep'}}}
+                        """));
+        edit(PLACEMENT, root -> root.withObject("/spec").put("policy", "PlacementPolicy shop/all"));
+    }
+
+    private void annotate(ResourceKey key, String name, String value) {
+        edit(key, root -> root.withObject("/metadata/annotations").put(name, value));
+    }
+
+    private void edit(ResourceKey key, Consumer<ObjectNode> change) {
+        StoredObject stored = store.get(key, ReadConsistency.LOCAL).orElseThrow();
+        var _ = store.write(Write.update(key, stored.content().edit(change), stored.revision()));
+    }
+
+    private void requestDeletion(ResourceKey key) {
+        var stray = TemplateRef.of(key, "first");
+        put(
+                ResourceType.REMOVALS,
+                Removal.of(stray).with(List.of(FRA), Reason.Requested.of(stray)).toDocument());
+        settle();
+    }
+
     private void restoreEmptyBackup() {
         store.close();
         store = new InMemoryStore();
@@ -384,9 +499,7 @@ class RemovalTest {
     }
 
     private void elect() {
-        federation =
-                new ModelFederation(
-                        store, Map.of(FRA, fra, LON, lon), new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, Map.of(FRA, fra, LON, lon), Instant.EPOCH);
         settle();
     }
 

@@ -16,7 +16,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AutoClose;
@@ -54,8 +53,7 @@ class ScaleUpWithEditTest {
                          'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'web'}, 'replicas': 2,
                                   'templateReplicas': 2, 'request': {'pods': '1'}, 'clusters': [{'cluster': 'fra', 'replicas': 2}]}}
                         """));
-        federation =
-                new ModelFederation(store, Map.of(FRA, member), new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, Map.of(FRA, member), Instant.EPOCH);
         federation.advance(Duration.ZERO);
     }
 

@@ -15,10 +15,8 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.OrphanFinalizer;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.observe.ModelMember;
 
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +27,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Tests when the copies of a Deployment and its ConfigMap go, once no Placement lists them. */
@@ -66,8 +63,7 @@ class UnplacedCopiesTest {
                         {'metadata': {'namespace': 'shop', 'name': 'old'},
                          'spec': {'replicas': 0, 'template': {'spec': {'volumes': [{'configMap': {'name': 'settings'}}]}}}}
                         """));
-        federation =
-                new ModelFederation(store, Map.of(FRA, member), new KeptDeletions(), Instant.EPOCH);
+        federation = new ModelFederation(store, Map.of(FRA, member), Instant.EPOCH);
         federation.advance(Duration.ZERO);
     }
 
@@ -124,7 +120,7 @@ class UnplacedCopiesTest {
     }
 
     @Test
-    void aNewLeaderKeepsTheCopiesWhoseDeletionItsWatchDeliversLate() {
+    void aNewLeaderKeepsTheCopiesWhoseDeletionItHasNotSeen() {
         var _ =
                 store.write(
                         new Write.Update(
@@ -139,18 +135,7 @@ class UnplacedCopiesTest {
                         .map(key -> store.get(key, ReadConsistency.LOCAL).orElseThrow())
                         .toList();
         objects.forEach(object -> store.write(Write.delete(object.key(), object.revision())));
-        var deletions = new KeptDeletions();
-        var next = new ModelFederation(store, Map.of(FRA, member), deletions, Instant.EPOCH);
-        next.stalledWatches.add(FRA);
-        next.advance(Duration.ZERO);
-
-        Consumer<WatchEvent> watch = deletions.newObserver();
-        for (WatchEvent.Type type : List.of(WatchEvent.Type.ADDED, WatchEvent.Type.DELETED)) {
-            objects.forEach(object ->
-                    watch.accept(
-                            new WatchEvent(type, object.revision(), object, Optional.empty())));
-        }
-        next.stalledWatches.clear();
+        var next = new ModelFederation(store, Map.of(FRA, member), Instant.EPOCH);
         next.advance(Duration.ZERO);
 
         assertThat(next.writes).contains("fra: RELEASE " + WEB);

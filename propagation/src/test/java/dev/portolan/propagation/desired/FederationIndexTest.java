@@ -51,6 +51,6 @@ class FederationIndexTest {
                                         .formatted(clusters)),
                         2);
         objects = objects.with(placement.key(), placement);
-        return index.update(objects, PersistentMap.empty()).intents().holds();
+        return index.update(objects).intents().holds();
     }
 }

@@ -68,6 +68,14 @@ class SupplementPlannerTest {
     }
 
     @Test
+    void aNamespaceThatARestoredStateLacksKeepsItsOwnPeers() {
+        namespaces.clear();
+        admit("{'namespaceSelector': {}}");
+
+        assertThat(settle()).containsExactly("10.0.0.1/32", "10.0.0.2/32");
+    }
+
+    @Test
     void keepsPortsAndDirectionsAndWritesNoRuleWithoutPeers() {
         run(SHOP, "db", "10.0.0.2,fd00::2");
         setSpec(

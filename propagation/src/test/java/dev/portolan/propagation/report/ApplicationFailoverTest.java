@@ -161,8 +161,7 @@ class ApplicationFailoverTest {
         result =
                 ApplicationFailover.judge(
                         WEB,
-                        new FederationIndex()
-                                .update(PersistentMap.copyOf(objects), PersistentMap.empty()),
+                        new FederationIndex().update(PersistentMap.copyOf(objects)),
                         views,
                         Instant.ofEpochSecond(second));
         return result.unhealthy().stream()

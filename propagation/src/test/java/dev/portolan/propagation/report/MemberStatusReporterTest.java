@@ -16,7 +16,6 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
@@ -77,7 +76,7 @@ class MemberStatusReporterTest {
                         new Term(1),
                         leader.events(),
                         List.of(
-                                FederationFeed.controller(_ -> leader.feed(), new KeptDeletions()),
+                                FederationFeed.controller(_ -> leader.feed()),
                                 Controller.of(
                                         "status",
                                         Controller.Concurrency.PER_KEY,

@@ -19,7 +19,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.service.MemberService;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.apply.MemberFacts;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -74,7 +73,7 @@ class ServiceReporterTest {
                         new Term(1),
                         leader.events(),
                         List.of(
-                                FederationFeed.controller(_ -> leader.feed(), new KeptDeletions()),
+                                FederationFeed.controller(_ -> leader.feed()),
                                 Controller.of(
                                         "services",
                                         Controller.Concurrency.PER_NAMESPACE,

@@ -22,7 +22,6 @@ import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.rollout.WaveStatus;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
-import dev.portolan.propagation.apply.KeptDeletions;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
@@ -147,7 +146,7 @@ class RolloutReconcilerTest {
                         new Term(1),
                         leader.events(),
                         List.of(
-                                FederationFeed.controller(_ -> leader.feed(), new KeptDeletions()),
+                                FederationFeed.controller(_ -> leader.feed()),
                                 Controller.of(
                                         "services",
                                         Controller.Concurrency.PER_NAMESPACE,
@@ -523,9 +522,7 @@ class RolloutReconcilerTest {
                         federation.store,
                         new Term(1),
                         leader.events(),
-                        List.of(
-                                FederationFeed.controller(
-                                        _ -> leader.feed(), new KeptDeletions())));
+                        List.of(FederationFeed.controller(_ -> leader.feed())));
         driver.advance(Duration.ofSeconds(1));
         List<ResourceKey> woken = new ArrayList<>();
         new RolloutController(leader, federation.store, MetricSource.NONE).subscribe(woken::add);

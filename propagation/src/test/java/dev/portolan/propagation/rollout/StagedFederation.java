@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.metrics.MetricSource;
@@ -286,7 +285,7 @@ final class StagedFederation implements AutoCloseable {
     }
 
     private FederationSnapshot snapshot() {
-        return index.update(FederationSnapshot.read(store).objects(), PersistentMap.empty());
+        return index.update(FederationSnapshot.read(store).objects());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
@@ -29,7 +30,6 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOperation.Status;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.drill.DrillDecider;
-import dev.portolan.replication.drill.DrillManifests;
 import dev.portolan.replication.drill.DrillObjects;
 import dev.portolan.replication.drill.DrillProgress;
 import dev.portolan.replication.operation.OperationUpdate;
@@ -178,13 +178,12 @@ final class DrillRunner implements Reconciler<ResourceKey> {
             DrillProgress.Step step =
                     DrillProgress.next(drill, view, workload, found, ports.clock().instant());
             step.create().forEach(object -> members.apply(member, object, term));
-            step.delete()
-                    .forEach(pod ->
-                            members.delete(
-                                    member,
-                                    new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
-                                    RemovalCause.Reason.DrillEnded.of(drill.name()),
-                                    term));
+            for (Document pod : step.delete()) {
+                ResourceKey key = TemplateRef.of(ResourceType.PODS, pod).key();
+                ports.get(drill.key())
+                        .map(RemovalCause.Reason.Unused::of)
+                        .ifPresent(cause -> members.delete(member, key, cause, term));
+            }
             return step.status();
         } catch (MemberException e) {
             return blocked(drill, String.valueOf(e.getMessage()));
@@ -194,7 +193,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
     private DrillObjects observe(
             RecoveryOperation drill, ClusterName member, ApplicationView view) {
         Namespace namespace = drill.namespace();
-        String name = DrillManifests.nameOf(drill);
+        String name = VolumeDrill.keyOf(drill).name();
         Map<String, String> labels = Map.of(VolumeDrill.LABEL, name);
         Optional<Document> owner =
                 members.get(member, new ResourceKey(ResourceType.VOLUME_DRILLS, namespace, name));

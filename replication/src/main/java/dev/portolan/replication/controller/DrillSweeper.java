@@ -5,11 +5,12 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -17,10 +18,6 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.drill.DrillManifests;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -31,15 +28,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Deletes every VolumeDrill whose operation is not running, with the objects that it owns. No other
+ * Deletes every VolumeDrill whose end the log has recorded, with the objects that it owns. No other
  * code cleans up after a drill, so a crash, a deletion or an outage needs no case of its own.
  *
  * <p>The key is the member. One that has a drill is checked at every step, and the others once a
  * minute.
  */
 final class DrillSweeper implements Reconciler<ResourceKey> {
-    private static final Logger LOG = LoggerFactory.getLogger(DrillSweeper.class);
+
     private static final Duration FULL_SWEEP_INTERVAL = Duration.ofMinutes(1);
+
+    /** The time after its deadline at which a drill goes without a record, as after a restore. */
+    private static final Duration GRACE = Duration.ofHours(1);
 
     private final ReplicationControllers.Ports ports;
     private final MemberPort members;
@@ -98,9 +98,8 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
                         ? List.of()
                         : members.list(
                                 member, ResourceType.VOLUME_DRILLS, Namespace.NONE, Map.of());
-        drills.stream()
-                .filter(drill -> !isRunning(drill, member))
-                .forEach(drill -> remove(drill, member));
+        drills.forEach(
+                drill -> causeOf(drill, member).ifPresent(cause -> remove(drill, member, cause)));
         boolean isActive =
                 !drills.isEmpty()
                         || ports.clock()
@@ -109,23 +108,18 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
         return ReconcileResult.after(isActive ? options.reconcileInterval() : FULL_SWEEP_INTERVAL);
     }
 
-    private boolean isRunning(Document drill, ClusterName member) {
-        return ports
-                .store()
-                .list(ResourceType.RECOVERY_OPERATIONS, drill.namespace(), ReadConsistency.LOCAL)
-                .items()
-                .stream()
-                .map(StoredObject::content)
-                .filter(operation -> operation.text("status", "phase").equals("Running"))
-                .map(RecoveryOperation::read)
-                .anyMatch(operation ->
-                        operation.drillMember().equals(Optional.of(member))
-                                && DrillManifests.nameOf(operation).equals(drill.name()));
+    private Optional<RemovalCause> causeOf(Document drill, ClusterName member) {
+        TemplateRef own = TemplateRef.of(ResourceType.VOLUME_DRILLS, drill);
+        long deadline =
+                drill.at("metadata", "annotations", VolumeDrill.DEADLINE).asLong(Long.MAX_VALUE);
+        return deadline < ports.clock().instant().minus(GRACE).getEpochSecond()
+                ? Optional.of(RemovalCause.Reason.Expired.of(own))
+                : Removal.find(TemplateRef.named(own.key()), ports::get)
+                        .flatMap(removal -> removal.causeIn(member));
     }
 
     /** Deletes the pods first, because the NetworkPolicy must outlast them. */
-    private void remove(Document drill, ClusterName member) {
-        RemovalCause cause = RemovalCause.Reason.DrillEnded.of(drill.name());
+    private void remove(Document drill, ClusterName member, RemovalCause cause) {
         List<Document> pods =
                 members.list(
                         member,
@@ -133,23 +127,11 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
                         drill.namespace(),
                         Map.of(VolumeDrill.LABEL, drill.name()));
         for (Document pod : pods) {
-            members.delete(
-                    member,
-                    new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
-                    cause,
-                    term);
+            members.delete(member, TemplateRef.of(ResourceType.PODS, pod).key(), cause, term);
         }
         if (pods.isEmpty()) {
             members.delete(
-                    member,
-                    new ResourceKey(ResourceType.VOLUME_DRILLS, drill.namespace(), drill.name()),
-                    cause,
-                    term);
-            LOG.info(
-                    "event=drill-removed member={} drill={}/{}",
-                    member,
-                    drill.namespace(),
-                    drill.name());
+                    member, TemplateRef.of(ResourceType.VOLUME_DRILLS, drill).key(), cause, term);
         }
     }
 }

@@ -144,7 +144,7 @@ final class ProtectionFinalizer {
                                     + " them");
         }
         for (GroupView group : view.groups()) {
-            deleteObjects(group, term);
+            deleteObjects(stored, group, term);
         }
         List<String> others =
                 ObjectFields.finalizers(stored.content()).stream()
@@ -184,13 +184,13 @@ final class ProtectionFinalizer {
                                         .formatted(group.name().group(), grant.primary()));
                 LOG.info("event=group-released group={} reason=\"scale-down\"", group.name());
             }
-            deleteObjects(group, term);
+            deleteObjects(stored, group, term);
         }
         return true;
     }
 
-    private void deleteObjects(GroupView group, Term term) {
-        deleteVolumeGroups(group, term);
+    private void deleteObjects(StoredObject application, GroupView group, Term term) {
+        deleteVolumeGroups(group, RemovalCause.Reason.ProtectionEnded.of(application), term);
         group.lease()
                 .ifPresent(lease ->
                         ports.store()
@@ -211,8 +211,7 @@ final class ProtectionFinalizer {
     }
 
     /** Deletes the secondaries' objects and then the primary's, whose failure alone is retried. */
-    private void deleteVolumeGroups(GroupView group, Term term) {
-        RemovalCause cause = RemovalCause.Reason.ProtectionEnded.of(group.name());
+    private void deleteVolumeGroups(GroupView group, RemovalCause cause, Term term) {
         ResourceKey key = ApplicationViewReader.volumeGroupKey(group.name());
         Optional<ClusterName> primary = group.grant().or(group::released).map(Grant::primary);
         primary.filter(member ->

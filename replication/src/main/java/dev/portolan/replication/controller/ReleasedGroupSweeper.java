@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -84,7 +85,9 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
             if (isReleased(object)) {
                 GroupName group = GroupName.parse(object.text("spec", "group"));
-                RemovalCause cause = RemovalCause.Reason.ProtectionEnded.of(group);
+                RemovalCause cause =
+                        RemovalCause.Reason.ProtectionEnded.of(
+                                TemplateRef.of(ResourceType.VOLUME_GROUPS, object));
                 if (object.has("spec", "backup")) {
                     members.delete(member, BackupCredentials.secretKey(group), cause, term);
                 }

@@ -55,7 +55,7 @@ final class ReplicationEffectRunner {
                             yield true;
                         }
                         case ReplicationEffect.WriteCredentials write -> {
-                            writeCredentials(write, term);
+                            writeCredentials(application, write, term);
                             yield true;
                         }
                         case RecordEvent event -> {
@@ -149,24 +149,17 @@ final class ReplicationEffectRunner {
         }
     }
 
-    private void writeCredentials(ReplicationEffect.WriteCredentials write, Term term) {
+    private void writeCredentials(
+            StoredObject application, ReplicationEffect.WriteCredentials write, Term term) {
         try {
-            write.credentials()
-                    .ifPresentOrElse(
-                            credentials ->
-                                    ports.members()
-                                            .apply(
-                                                    write.member(),
-                                                    credentials.toSecret(write.group()),
-                                                    term),
-                            () ->
-                                    ports.members()
-                                            .delete(
-                                                    write.member(),
-                                                    BackupCredentials.secretKey(write.group()),
-                                                    RemovalCause.Reason.Superseded.of(
-                                                            write.group()),
-                                                    term));
+            if (write.credentials().isPresent()) {
+                Document secret = write.credentials().get().toSecret(write.group());
+                ports.members().apply(write.member(), secret, term);
+            } else {
+                ResourceKey key = BackupCredentials.secretKey(write.group());
+                RemovalCause cause = RemovalCause.Reason.Unused.of(application);
+                ports.members().delete(write.member(), key, cause, term);
+            }
         } catch (MemberException e) {
             LOG.warn(
                     "event=backup-credentials-failed group={} member={} reason=\"{}\"",

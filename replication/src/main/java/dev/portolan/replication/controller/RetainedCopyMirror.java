@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.RemovalCause;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -138,6 +139,8 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                 known.stream().collect(Collectors.toMap(RetainedCopy::name, copy -> copy));
         List<Document> found =
                 members.list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of());
+        Map<String, String> uids =
+                found.stream().collect(Collectors.toMap(Document::name, Document::uid));
         for (RetainedCopy copy : withinLimit(read(found, member))) {
             Optional<RetainedCopy> mirror = Optional.ofNullable(unseen.remove(copy.name()));
             var wanted =
@@ -150,8 +153,8 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                                             copy.group().namespace(),
                                             reader::unfinishedOperations)));
             if (isAbandoned(copy)) {
-                members.delete(
-                        member, copy.key(), RemovalCause.Reason.Expired.of(copy.key()), term);
+                var read = TemplateRef.of(copy.key(), uids.getOrDefault(copy.name(), ""));
+                members.delete(member, copy.key(), RemovalCause.Reason.Expired.of(read), term);
             } else if (mirror.isEmpty()) {
                 create(copy, ports.clock().instant());
             } else if (!wanted.equals(copy.spec())) {

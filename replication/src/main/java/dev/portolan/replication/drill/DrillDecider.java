@@ -204,7 +204,7 @@ public final class DrillDecider {
                         .formatted(
                                 result.describe(),
                                 VolumeDrill.LABEL,
-                                DrillManifests.nameOf(drill),
+                                VolumeDrill.keyOf(drill).name(),
                                 keptUntil.truncatedTo(ChronoUnit.SECONDS)),
                 now);
     }

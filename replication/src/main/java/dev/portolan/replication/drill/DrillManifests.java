@@ -1,7 +1,5 @@
 package dev.portolan.replication.drill;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.object.ObjectSkeleton;
@@ -17,7 +15,6 @@ import dev.portolan.model.volume.VolumeGroup;
 
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -44,18 +41,7 @@ public final class DrillManifests {
         this.workload = workload;
         this.groups = groups.stream().filter(group -> !group.spec().claims().isEmpty()).toList();
         this.gateImage = gateImage;
-        name = nameOf(drill);
-    }
-
-    /**
-     * Returns the name of a started drill's VolumeDrill. A later operation of the same name gets
-     * another.
-     */
-    public static String nameOf(RecoveryOperation drill) {
-        String identity =
-                drill.name() + "/" + drill.status().startTime().orElseThrow().toEpochMilli();
-        return "drill-"
-                + UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString().substring(0, 8);
+        name = VolumeDrill.keyOf(drill).name();
     }
 
     Map<String, String> labels() {
@@ -73,11 +59,16 @@ public final class DrillManifests {
     }
 
     Document owner() {
-        return object(
-                ResourceType.PORTOLAN_GROUP + "/v1alpha1",
-                VolumeDrill.KIND,
-                name,
-                Json.tree(spec()));
+        DrillOptions options = DrillDecider.options(drill);
+        long deadline =
+                drill.status().startTime().orElseThrow().getEpochSecond()
+                        + options.timeoutSeconds()
+                        + options.keepSeconds();
+        String apiVersion = ResourceType.PORTOLAN_GROUP + "/v1alpha1";
+        return object(apiVersion, VolumeDrill.KIND, name, Json.tree(spec()))
+                .edit(root ->
+                        root.withObject("/metadata/annotations")
+                                .put(VolumeDrill.DEADLINE, Long.toString(deadline)));
     }
 
     Document policy() {

@@ -5,6 +5,8 @@ import static dev.portolan.replication.controller.DrillTestbed.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
@@ -294,6 +296,23 @@ class DrillIT {
         bed.run(0);
         assertThat(bed.drillObjects()).isEmpty();
         assertThat(bed.lastDrill()).isEmpty();
+    }
+
+    @Test
+    void aDrillThatTheLogDoesNotKnowStaysUntilItHasExpired() {
+        startCopy();
+        bed.store.write(new Write.Delete(DrillTestbed.operationKey("d"), Optional.empty()));
+        bed.store
+                .list(ResourceType.REMOVALS, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .forEach(removal ->
+                        bed.store.write(Write.delete(removal.key(), removal.revision())));
+        bed.changeLeader();
+
+        bed.run(3600);
+        assertThat(bed.objects("Pod")).hasSize(2);
+        bed.run(161);
+        assertThat(bed.drillObjects()).isEmpty();
     }
 
     @Test

@@ -41,7 +41,12 @@ spec:
                   description: The causes in single members, by the member's name.
                   additionalProperties:
                     type: object
-                    required: [reason]
+                    required: [reason, source]
                     properties:
-                      reason: {type: string, enum: [Deleted, Requested, Moved, Rescheduled, Preempted, Scaled, Finished, Unused, Withdrawn, Temporary], description: The kind of cause. Only Requested deletes a claim.}
-                      source: {type: string, description: "The object that the cause is about, such as the workload that used this one."}
+                      reason: {type: string, enum: [Deleted, Requested, Moved, Rescheduled, Preempted, Scaled, Finished, Unused, Withdrawn, Temporary, DrillEnded], description: The kind of cause. Only Requested deletes a claim.}
+                      source: {$ref: dev.portolan.TemplateRef, description: "The object that the cause is about, such as the workload that used this one."}
+                onDelete: {type: string, enum: [Delete, Keep], description: The setting that the deleted template or policy had. It counts while a Placement names the object.}
+                keptFor:
+                  type: object
+                  description: "The members whose copy is released instead of deleted, each with the object that had onDelete: Keep."
+                  additionalProperties: {$ref: dev.portolan.TemplateRef}

@@ -1,6 +1,7 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.RemovalCause.Reason;
@@ -14,19 +15,26 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.template.PlaceableObjects;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.WorkloadRef;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Records a {@link Removal} for each change that ends copies in members: the deletion of a
- * template, and a Placement that drops a member or a dependency. It is part of the state machine,
- * so no writer can forget the record, and no crash can separate it from its change. The record gets
- * the earlier revision, so a watch never shows the change without it. An instance serves one write.
+ * template, the end of a drill, and a Placement that drops a member or a dependency. It is part of
+ * the state machine, so no writer can forget the record, and no crash can separate it from its
+ * change. The record gets the earlier revision, so a watch never shows the change without it. An
+ * instance serves one write.
  */
 final class RemovalRecorder {
     private final List<WatchEvent> events;
@@ -52,17 +60,12 @@ final class RemovalRecorder {
             return state;
         }
         var recorder = new RemovalRecorder(state, events);
-        if (before.key().type().equals(ResourceType.PLACEMENTS)) {
+        ResourceType type = before.key().type();
+        if (type.equals(ResourceType.PLACEMENTS)) {
             read(before.content())
-                    .ifPresent(placement -> {
-                        if (after.isEmpty()) {
-                            recorder.onPlacementDeleted(placement, before.created());
-                        } else {
-                            read(after.get())
-                                    .ifPresent(
-                                            next -> recorder.onPlacementChanged(placement, next));
-                        }
-                    });
+                    .ifPresent(placement -> recorder.onPlacement(before, placement, after));
+        } else if (type.equals(ResourceType.RECOVERY_OPERATIONS)) {
+            recorder.onOperation(before, after);
         } else if (after.isEmpty()) {
             recorder.onDeleted(before);
         }
@@ -71,45 +74,90 @@ final class RemovalRecorder {
 
     /** An unreadable Placement decides nothing, and must not fail the state machine. */
     private static Optional<Placement> read(Document placement) {
-        return ObjectFields.tryRead(placement, Placement::read)
+        return ObjectFields.tryRead(placement, document -> Placement.read(document).policyKey())
+                .map(_ -> Placement.read(placement))
                 .filter(found ->
                         found.spec().workload() != null && !found.members().contains(null));
     }
 
+    private void onOperation(StoredObject before, Optional<Document> after) {
+        Optional<RecoveryOperation> drill = runningDrill(before.content());
+        if (drill.isPresent() && after.flatMap(RemovalRecorder::runningDrill).isEmpty()) {
+            put(
+                    Removal.of(TemplateRef.named(VolumeDrill.keyOf(drill.get())))
+                            .with(
+                                    drill.get().drillMember().stream().toList(),
+                                    Reason.DrillEnded.of(before)));
+        }
+    }
+
+    private static Optional<RecoveryOperation> runningDrill(Document operation) {
+        return ObjectFields.tryRead(operation, RecoveryOperation::read)
+                .filter(found ->
+                        found.drillMember().isPresent() && found.status().startTime().isPresent());
+    }
+
     private void onDeleted(StoredObject object) {
         ResourceKey key = object.key();
-        boolean endsImport =
-                key.type().equals(ResourceType.SERVICE_EXPORTS)
-                        || key.type().equals(ResourceType.SERVICE_IMPORTS);
-        if (!endsImport && !PlaceableObjects.canBePlaced(key)) {
+        if (key.type().equals(ResourceType.SERVICE_EXPORTS)
+                || key.type().equals(ResourceType.SERVICE_IMPORTS)) {
+            var imported =
+                    new ResourceKey(ResourceType.SERVICE_IMPORTS, key.namespace(), key.name());
+            recordDeletion(TemplateRef.named(imported), object);
             return;
         }
-        TemplateRef template =
-                endsImport
-                        ? TemplateRef.of(
-                                new ResourceKey(
-                                        ResourceType.SERVICE_IMPORTS, key.namespace(), key.name()),
-                                "")
-                        : TemplateRef.of(object);
+        updateByName(key, known -> known.withOnDelete(KeepRule.settingOf(object)));
+        if (PlaceableObjects.canBePlaced(key)) {
+            state.get(Placement.key(WorkloadRef.of(object)))
+                    .flatMap(placement -> read(placement.content()))
+                    .ifPresent(placement -> recordKeeping(placement, key, placement.objects(key)));
+            recordDeletion(TemplateRef.of(object), object);
+        }
+    }
+
+    private void recordDeletion(TemplateRef template, StoredObject object) {
         boolean withClaims =
-                key.type().equals(ResourceType.STATEFUL_SETS)
+                object.key().type().equals(ResourceType.STATEFUL_SETS)
                         && object.content()
                                 .text("spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
                                 .equals("Delete");
-        Removal known = recordOf(template, object);
-        put(
-                new Removal(
-                        template,
-                        known.templateCreated(),
-                        Optional.of(new Removal.Deletion(state.revision().next(), withClaims)),
-                        known.members()));
+        var deletion = new Removal.Deletion(state.revision().next(), withClaims);
+        put(recordOf(template, object).withDeletion(Optional.of(deletion)));
     }
 
-    private void onPlacementChanged(Placement before, Placement after) {
-        if (before.members().equals(after.members())
-                && before.spec().dependencies().equals(after.spec().dependencies())) {
+    private void onPlacement(StoredObject stored, Placement before, Optional<Document> content) {
+        Optional<Placement> after = content.flatMap(RemovalRecorder::read);
+        if (content.isPresent() && after.filter(next -> sendsDifferently(before, next)).isEmpty()) {
             return;
         }
+        Optional<StoredObject> template = templateOf(before);
+        StoredObject source = template.orElse(stored);
+        if (template.isPresent()) {
+            Stream<ResourceKey> ending =
+                    before.objects(source.key())
+                            .filter(key -> after.isEmpty() || state.get(key).isEmpty());
+            recordKeeping(before, source.key(), ending);
+        }
+        if (after.isPresent()) {
+            onPlacementChanged(before, after.get(), template, source);
+        } else {
+            Reason reason =
+                    template.map(found -> reasonForEnd(before, stored.created(), found))
+                            .orElse(Reason.Deleted);
+            recordDeparture(before, template, before.members(), reason.of(source));
+        }
+    }
+
+    private static boolean sendsDifferently(Placement before, Placement after) {
+        return !before.members().equals(after.members())
+                || !before.spec().dependencies().equals(after.spec().dependencies());
+    }
+
+    private void onPlacementChanged(
+            Placement before,
+            Placement after,
+            Optional<StoredObject> template,
+            StoredObject source) {
         Set<ClusterName> staying = Set.copyOf(after.members());
         List<ClusterName> left =
                 before.members().stream().filter(member -> !staying.contains(member)).toList();
@@ -119,7 +167,7 @@ final class RemovalRecorder {
                         : after.spec().replicas() < before.spec().replicas()
                                 ? Reason.Scaled
                                 : Reason.Moved;
-        recordDeparture(before, templateOf(before), left, reason);
+        recordDeparture(before, template, left, reason.of(source));
 
         Map<ResourceKey, Placement.Dependency> needed = new HashMap<>();
         after.spec()
@@ -136,27 +184,64 @@ final class RemovalRecorder {
                                     dependency.goesTo(member)
                                             && (next == null || !next.goesTo(member)))
                             .toList(),
-                    Reason.Unused.of(before.workload()));
+                    Reason.Unused.of(source));
         }
     }
 
     /**
      * The deletion of a Placement is no cause in itself: its template must end, or be placed anew.
      */
-    private void onPlacementDeleted(Placement placement, Revision created) {
-        Optional<StoredObject> template = templateOf(placement);
-        if (template.isEmpty() || ObjectFields.isTerminating(template.get().content())) {
-            recordDeparture(placement, template, placement.members(), Reason.Deleted);
-        } else if (JobOutcome.isFinished(template.get())) {
-            recordDeparture(placement, template, placement.members(), Reason.Finished);
-        } else if (!PlaceableObjects.isTemplate(template.get())) {
-            recordDeparture(placement, template, placement.members(), Reason.Withdrawn);
-        } else if (template.get().created().isAfter(created)
-                && template.get().created().isAfter(placement.spec().basedOn())) {
-            // The Placement was for an earlier template, and may have sent this one in its place.
-            recordDeparture(placement, template, placement.members(), Reason.Deleted);
-        } else {
-            recordDeparture(placement, template, placement.members(), Reason.Rescheduled);
+    private static Reason reasonForEnd(
+            Placement placement, Revision created, StoredObject template) {
+        if (ObjectFields.isTerminating(template.content())) {
+            return Reason.Deleted;
+        }
+        if (JobOutcome.isFinished(template)) {
+            return Reason.Finished;
+        }
+        if (!PlaceableObjects.isTemplate(template)) {
+            return Reason.Withdrawn;
+        }
+        // A Placement for an earlier template may have sent this one in its place.
+        return template.created().isAfter(created)
+                        && template.created().isAfter(placement.spec().basedOn())
+                ? Reason.Deleted
+                : Reason.Rescheduled;
+    }
+
+    /** Records which copies are to stay, since they may not have their marks yet. */
+    private void recordKeeping(
+            Placement placement, ResourceKey workload, Stream<ResourceKey> objects) {
+        for (ResourceKey key : objects.toList()) {
+            Optional<TemplateRef> keeper =
+                    new KeepRule(state::get)
+                            .keeperOf(key, workload, placement)
+                            .map(TemplateRef::named);
+            updateByName(
+                    key,
+                    known -> {
+                        Map<ClusterName, TemplateRef> kept = new HashMap<>(known.keptFor());
+                        for (ClusterName member : placement.members()) {
+                            kept.remove(member, TemplateRef.named(workload));
+                            keeper.ifPresent(found -> kept.put(member, found));
+                        }
+                        return known.withKeptFor(kept);
+                    });
+        }
+    }
+
+    /** The wishes of an earlier object of the same name do not count. */
+    private void updateByName(ResourceKey key, UnaryOperator<Removal> change) {
+        TemplateRef name = TemplateRef.named(key);
+        Removal known = Removal.find(name, state::get).orElseGet(() -> Removal.of(name));
+        Revision created = state.get(key).map(StoredObject::created).orElse(Revision.ZERO);
+        boolean isEarlier =
+                state.get(Removal.key(name))
+                        .filter(stored -> created.isAfter(stored.revision()))
+                        .isPresent();
+        Removal next = change.apply(isEarlier ? known.withKeptFor(Map.of()) : known);
+        if (!known.saysNothing() || !next.saysNothing()) {
+            put(next);
         }
     }
 
@@ -165,8 +250,7 @@ final class RemovalRecorder {
             Placement placement,
             Optional<StoredObject> template,
             List<ClusterName> members,
-            Reason reason) {
-        RemovalCause cause = reason.of(placement.workload());
+            RemovalCause cause) {
         record(template, members, cause);
         for (Placement.Dependency dependency : placement.spec().dependencies()) {
             record(
@@ -199,14 +283,10 @@ final class RemovalRecorder {
     }
 
     private Removal recordOf(TemplateRef template, StoredObject object) {
+        Optional<Instant> created =
+                ObjectFields.tryRead(object.content(), Document::createdAt).flatMap(time -> time);
         return Removal.find(template, state::get)
-                .orElseGet(() ->
-                        new Removal(
-                                template,
-                                ObjectFields.tryRead(object.content(), Document::createdAt)
-                                        .flatMap(time -> time),
-                                Optional.empty(),
-                                Map.of()));
+                .orElseGet(() -> Removal.of(template).withTemplateCreated(created));
     }
 
     /** An unchanged record gets a new revision too, so that its pending collection conflicts. */
