@@ -50,7 +50,7 @@ final class RemovalRule {
      */
     static boolean allowsRelease(ResourceKey key, Document copy, ApplyContext context) {
         return recordOf(key, copy, context)
-                .flatMap(removal -> removal.causeIn(context.member()))
+                .flatMap(removal -> causeOf(removal, context))
                 .or(() -> ofTemplate(key, copy, context))
                 .filter(cause ->
                         cause.reason() != Reason.Requested && cause.reason() != Reason.Rescheduled)
@@ -63,7 +63,7 @@ final class RemovalRule {
         return recordOf(key, copy, context)
                 .filter(removal ->
                         !key.type().holdsData() || removal.givesUpDataIn(context.member()))
-                .flatMap(removal -> removal.causeIn(context.member()))
+                .flatMap(removal -> causeOf(removal, context))
                 .filter(cause ->
                         cause.reason() != Reason.Rescheduled
                                 || !context.desiredState().membersOf(key).isEmpty())
@@ -103,6 +103,19 @@ final class RemovalRule {
                             .of(TemplateRef.of(key, desired.uid()));
                 })
                 .or(() -> ofUnplaced(key, copy, context).map(CopyPlan.Delete::cause));
+    }
+
+    /**
+     * The workload existed when its Placement was deleted. If it is gone, this log has deleted it.
+     */
+    private static Optional<RemovalCause> causeOf(Removal removal, ApplyContext context) {
+        return removal.causeIn(context.member())
+                .map(cause ->
+                        cause.reason() == Reason.Rescheduled
+                                        && !context.desiredState()
+                                                .templateExists(cause.source().key())
+                                ? Reason.Deleted.of(cause.source())
+                                : cause);
     }
 
     static Optional<Removal> recordOf(ResourceKey key, Document copy, ApplyContext context) {

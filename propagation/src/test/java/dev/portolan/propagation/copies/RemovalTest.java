@@ -112,6 +112,14 @@ class RemovalTest {
     }
 
     @Test
+    void dependenciesFollowAWorkloadThatIsDeletedAfterItsPlacement() {
+        delete(PLACEMENT);
+        delete(DB);
+
+        assertThat(fra.keys()).contains(DATA).doesNotContain(DB, SETTINGS);
+    }
+
+    @Test
     void aNewPlacementElsewhereIsAMove() {
         delete(PLACEMENT);
         place(LON);
