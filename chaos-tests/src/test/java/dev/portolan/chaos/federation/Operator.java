@@ -163,7 +163,7 @@ final class Operator {
     void deleteStray(ClusterName member, TemplateRef stray) {
         apply(
                 Removal.of(stray)
-                        .with(List.of(member), RemovalCause.Reason.Requested.of(stray.template()))
+                        .with(List.of(member), RemovalCause.Reason.Requested.of(stray))
                         .toDocument());
         if (stray.key().type().holdsData()) {
             intent.giveUp(member, stray.key());
