@@ -391,6 +391,9 @@ spec:
                     - "CSI"
                     - "Freeze"
                     description: "The way in which the primary takes snapshots."
+              signature:
+                type: "string"
+                description: "Proves to a restored control cluster that its federation has granted this epoch to this primary."
               renewed:
                 type: "integer"
                 format: "int64"

@@ -3,6 +3,7 @@ package dev.portolan.api.admission;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -33,6 +34,9 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
     private static final String WHEN_SCALED =
             "a move on mirrored or shared storage scales %s to zero, so whenScaled: Delete would"
                     + " delete its claims; use Retain";
+
+    private static final String PAUSED =
+            "a protected workload cannot be scaled to or from 0 until you run `portolan resume`";
 
     /** An application, and its workload as it is or would be stored. */
     private record Protection(
@@ -156,6 +160,13 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                     StatusCause.forbidden(
                             "spec.persistentVolumeClaimRetentionPolicy.whenScaled",
                             WHEN_SCALED.formatted(application.workloadRef())));
+        }
+        // A pause cannot hold a start or stop back, because fencing needs both.
+        if (old.filter(before -> (before.replicas() == 0) != (next.replicas() == 0)).isPresent()
+                && input.all(ResourceType.CONTROL_STATES).stream()
+                        .map(ControlState::read)
+                        .anyMatch(control -> control.isPaused() && !control.isStale())) {
+            return Optional.of(StatusCause.forbidden("spec.replicas", PAUSED));
         }
         boolean grows = next.replicas() > old.map(Protection::replicas).orElse(0);
         if (grows

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.controller.ControllerFailures;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
@@ -73,7 +72,7 @@ final class Convergence {
         Instant deadline = federation.clock.instant().plus(TIMEOUT);
         for (Duration stable = Duration.ZERO; stable.compareTo(STABLE_TIME) < 0; ) {
             federation.play(new Act.Resume());
-            overruleUnconfirmedPrimaries();
+
             federation.advance(POLL_INTERVAL);
             federation.members.forEach(federation.commands::allowAdoption);
             federation.commands.run(new Act.ApproveWave());
@@ -86,23 +85,6 @@ final class Convergence {
             if (!problems.isEmpty() && federation.clock.instant().isAfter(deadline)) {
                 throw new Violation(Violation.Invariant.CONVERGES, String.join("; ", problems));
             }
-        }
-    }
-
-    /** Follows the guide after a refused resume: all members answer, so a move was under way. */
-    private void overruleUnconfirmedPrimaries() {
-        ControlState control = federation.leader().control();
-        if (control.isStale() && control.spec().paused()) {
-            operator.request(
-                    "overrule",
-                    control.status().preview().stream()
-                            .flatMap(preview -> preview.blockers().stream())
-                            .filter(blocker ->
-                                    blocker.reason()
-                                            == ControlState.Blocker.Reason.PrimaryUnconfirmed)
-                            .map(ControlState.Blocker::member)
-                            .distinct()
-                            .toList());
         }
     }
 

@@ -3,6 +3,7 @@ package dev.portolan.chaos.federation;
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.EventSink;
@@ -49,6 +50,7 @@ final class VirtualFederation {
     final PlacementChecks placements = new PlacementChecks(this);
 
     private final Random seeds;
+    private final LeaseLapses lapses = new LeaseLapses(clock);
     private final FleetChanges fleet = new FleetChanges(this);
     private final Path directory;
     private final LossChecks losses;
@@ -144,10 +146,7 @@ final class VirtualFederation {
                             .ifPresent(state ->
                                     stopAfter(
                                             Duration.ofSeconds(seconds),
-                                            start(
-                                                    state,
-                                                    (_, _, _, _) -> {},
-                                                    VirtualFederation::refuseWrite)));
+                                            start(state, (_, _, _, _) -> {}, this::refuseWrite)));
             case Act.ChangeLeader(int secondsWithout) -> {
                 leader.loseQuorum();
                 stopAfter(DEPOSED_TIME, leader);
@@ -174,6 +173,8 @@ final class VirtualFederation {
 
     private void resume() {
         if (leader.control().isPaused()) {
+            operator.request("preview", true);
+            step();
             operator.request("paused", false);
         }
         Instant deadline = clock.instant().plus(RESUME_TIMEOUT);
@@ -240,6 +241,7 @@ final class VirtualFederation {
     }
 
     private void checkWrite(VirtualMember member, WatchEvent change) {
+        lapses.observe(member, change);
         trace.add("write " + member.name, change);
         placements.checkWrite(member, change);
         ResourceKey key = change.object().key();
@@ -253,8 +255,11 @@ final class VirtualFederation {
         }
     }
 
-    /** A second control cluster may only vote on a lease. */
-    private static void refuseWrite(VirtualMember member, WatchEvent change) {
+    /** A second control cluster may only vote, and deliver endpoints where no leader shows. */
+    private void refuseWrite(VirtualMember member, WatchEvent change) {
+        if (ManagedMetadata.isImport(change.object().content()) && lapses.isRecentIn(member)) {
+            return;
+        }
         Function<StoredObject, VolumeGroup.Spec> withoutVote =
                 group -> VolumeGroup.read(group.content()).spec().withRenewed(0);
         if (change.type() == WatchEvent.Type.MODIFIED

@@ -13,7 +13,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -49,12 +48,6 @@ record ControlStateClient(ControlClient control) {
         ControlClient.require(
                 control.upsert("PATCH", COLLECTION, Document.wrap(object), ""),
                 "edit " + ControlState.KEY);
-    }
-
-    /** Takes copies over, and returns the reason for each that was left out. */
-    Map<String, String> takeOver(List<String> objects) throws InterruptedException {
-        request(Map.of("takeOver", objects));
-        return await(state -> state.spec().takeOver().isEmpty()).status().notTakenOver();
     }
 
     ControlState await(Predicate<ControlState> isAnswer) throws InterruptedException {

@@ -45,29 +45,7 @@ public final class ResumeCommand implements Callable<Integer> {
         try (var control = new ControlClient(server.kubeconfig())) {
             var client = new ControlStateClient(control);
             if (dryRun) {
-                ControlState state =
-                        client.await(
-                                found -> !found.isPaused() || found.status().preview().isPresent());
-                List<String> waiting =
-                        control.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE).stream()
-                                .map(ProtectedApplication::read)
-                                .filter(found ->
-                                        found.status()
-                                                .hasReason(
-                                                        ProtectedApplication.Status.AWAITS_RESUME))
-                                .map(found -> found.qualifiedName() + " " + found.status().reason())
-                                .toList();
-                output.print(
-                        state,
-                        state.cause()
-                                .map(cause ->
-                                        cause.describe()
-                                                + "\n\n"
-                                                + changes(state.status().preview().orElseThrow())
-                                                + section("It cannot resume yet", blockers(state))
-                                                + section(
-                                                        "These applications may be down", waiting))
-                                .orElse("the control cluster is not paused\n"));
+                printPreview(client);
                 return 0;
             }
             change.begin("run `portolan status`");
@@ -86,6 +64,30 @@ public final class ResumeCommand implements Callable<Integer> {
         }
     }
 
+    private void printPreview(ControlStateClient client) throws InterruptedException {
+        ControlState state = client.read();
+        if (state.isPaused()) {
+            client.request(Map.of("preview", true));
+            state = client.await(found -> !found.spec().preview());
+        }
+        List<String> waiting =
+                client.control().list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE).stream()
+                        .map(ProtectedApplication::read)
+                        .filter(found ->
+                                found.status().hasReason(ProtectedApplication.Status.AWAITS_RESUME))
+                        .map(found -> found.qualifiedName() + " " + found.status().reason())
+                        .toList();
+        String text =
+                state.status().preview().map(ResumeCommand::changes).orElse("")
+                        + section("It cannot resume yet", blockers(state))
+                        + section("These applications may be down", waiting);
+        output.print(
+                state,
+                state.cause()
+                        .map(cause -> cause.describe() + "\n\n" + text)
+                        .orElse("the control cluster is not paused\n"));
+    }
+
     private static String changes(ControlState.Preview preview) {
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ACTION", "OBJECT", "MEMBER")));
         preview.changes()
@@ -98,10 +100,7 @@ public final class ResumeCommand implements Callable<Integer> {
     }
 
     private static List<String> blockers(ControlState state) {
-        return state.status().preview().stream()
-                .flatMap(preview -> preview.blockers().stream())
-                .map(ControlState.Blocker::describe)
-                .toList();
+        return state.blockers().stream().map(ControlState.Blocker::describe).toList();
     }
 
     private static String section(String title, List<String> lines) {

@@ -26,12 +26,12 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** {@code portolan strays}: lists, adopts or deletes the copies that no recorded cause removes. */
+/** {@code portolan strays}: lists or deletes the copies that no recorded cause removes. */
 @Command(
         name = "strays",
         description =
-                "Lists, adopts or deletes the copies that nothing places in their member, and that"
-                        + " no recorded cause removes.")
+                "Lists or deletes the copies that nothing places in their member, and that no"
+                        + " recorded cause removes. To adopt them, run take-over.")
 public final class StraysCommand implements Callable<Integer> {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;
@@ -51,9 +51,6 @@ public final class StraysCommand implements Callable<Integer> {
             description = "Selects only the strays in this member.")
     private Optional<ClusterName> member = Optional.empty();
 
-    @Option(names = "--adopt", description = "Makes templates of the strays.")
-    private boolean adopt;
-
     @Option(
             names = "--delete",
             description =
@@ -69,19 +66,16 @@ public final class StraysCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (adopt && delete) {
-            throw new ClientException("give either --adopt or --delete");
-        }
+    public Integer call() throws IOException {
         try (ControlClient control = server.connect()) {
             List<Stray> strays = select(new MemberRegistry(control));
-            if (strays.isEmpty() || !(adopt || delete)) {
+            if (strays.isEmpty() || !delete) {
                 output.print(
                         Map.of("strays", strays),
                         strays.isEmpty() ? "no stray copies" : table(strays));
                 return 0;
             }
-            return adopt ? adopt(strays, control) : delete(strays, control);
+            return delete(strays, control);
         }
     }
 
@@ -114,22 +108,6 @@ public final class StraysCommand implements Callable<Integer> {
         return strays.stream()
                 .filter(stray -> objects.isEmpty() || objects.contains(stray.object()))
                 .toList();
-    }
-
-    private int adopt(List<Stray> strays, ControlClient control) throws InterruptedException {
-        change.beginSteps("run the same command again");
-        Map<String, String> refusals =
-                new ControlStateClient(control)
-                        .takeOver(strays.stream().map(Stray::object).distinct().toList());
-        var text = new StringBuilder();
-        refusals.forEach(
-                (object, reason) -> text.append("not adopted: %s %s\n".formatted(object, reason)));
-        output.print(
-                Map.of("notAdopted", refusals),
-                text
-                        + "A copy with a template is managed again as soon as a policy places it in"
-                        + " its member.");
-        return refusals.isEmpty() ? 0 : 1;
     }
 
     private int delete(List<Stray> selected, ControlClient control) throws IOException {

@@ -16,8 +16,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "take-over",
         description =
-                "Makes templates of the members' copies that are newer than a restored backup, or"
-                        + " unknown to it.")
+                "Makes templates of stray copies, and of those that are newer than a restored"
+                        + " backup.")
 public final class TakeOverCommand implements Callable<Integer> {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;
@@ -26,17 +26,21 @@ public final class TakeOverCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "OBJECT",
             description =
-                    "An object as `resume --dry-run` lists it, such as 'deployments.apps shop/web'"
-                            + " (default: all).")
+                    "An object as `strays` or `resume --dry-run` lists it, such as"
+                            + " 'deployments.apps shop/web' (default: all).")
     private List<String> objects = new ArrayList<>();
 
     @Override
     public Integer call() throws InterruptedException {
         try (var control = new ControlClient(server.kubeconfig())) {
             change.begin("run `portolan resume --dry-run`");
+            var client = new ControlStateClient(control);
+            client.request(
+                    Map.of("takeOver", objects.isEmpty() ? List.of(ControlState.ALL) : objects));
             Map<String, String> refusals =
-                    new ControlStateClient(control)
-                            .takeOver(objects.isEmpty() ? List.of(ControlState.ALL) : objects);
+                    client.await(state -> state.spec().takeOver().isEmpty())
+                            .status()
+                            .notTakenOver();
             var text =
                     new StringBuilder(
                             refusals.isEmpty() ? "taken over\n" : "taken over, except:\n");

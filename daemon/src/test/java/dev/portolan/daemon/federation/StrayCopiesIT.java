@@ -134,8 +134,8 @@ class StrayCopiesIT {
         assertThat(node.runAsAdmin("strays", "--delete", "--yes", "scratch").output())
                 .contains("is no stray");
 
-        members.forEach(member ->
-                portolan("strays", "--adopt", "deployments.apps default/" + member.name()));
+        members.forEach(
+                member -> portolan("take-over", "deployments.apps default/" + member.name()));
         eventually(() -> assertThat(portolan("strays").lines()).hasSize(3));
         assertThat(uids(members, ResourceType.PODS)).isEqualTo(pods);
 

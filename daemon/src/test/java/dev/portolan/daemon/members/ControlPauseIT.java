@@ -110,6 +110,9 @@ class ControlPauseIT {
                         List.of(new Blocker(FRA, Blocker.Reason.OtherLeader, "")),
                         List.of(new Change(Action.RollBack, "configmaps shop/web", FRA)),
                         0);
+        await(() -> ControlState.in(disk).blockers().equals(preview.blockers()));
+        assertThat(ControlState.in(disk).status().preview().orElseThrow().changes()).isEmpty();
+        request(disk, ControlState.in(disk).spec().withPreview(true));
         await(() -> ControlState.in(disk).status().preview().equals(Optional.of(preview)));
         assertThat(ControlState.in(disk).cause()).contains(Cause.Overtaken);
         assertRefusesWrites(stale);
@@ -158,6 +161,7 @@ class ControlPauseIT {
     void aRequestedPauseHoldsEditsBack() {
         request(production, ControlState.Spec.RUNNING.withPaused(true));
         edit(production, "new");
+        request(production, ControlState.in(production).spec().withPreview(true));
         await(() ->
                 ControlState.in(production)
                         .status()
@@ -320,7 +324,7 @@ class ControlPauseIT {
     }
 
     private Map<String, String> takeOver(String... names) {
-        request(production, new ControlState.Spec(true, List.of(), List.of(names)));
+        request(production, new ControlState.Spec(true, List.of(), List.of(names), false));
         await(() -> ControlState.in(production).spec().takeOver().isEmpty());
         return ControlState.in(production).status().notTakenOver();
     }

@@ -285,6 +285,13 @@ public final class MemberConnection implements AutoCloseable {
                 api, path, withFencing(body, Optional.of(live), term), guard.mayForce(existing));
     }
 
+    /** Returns true if the member's RBAC or admission refuses an apply in a dry run. */
+    public boolean wouldRefuse(Document object) {
+        String path = resource(object).path(object.namespace().name(), object.name());
+        String query = "?dryRun=All&force=true&fieldManager=" + ManagedMetadata.FIELD_MANAGER;
+        return !api.send("PATCH", path + query, "application/apply-patch+yaml", object).isSuccess();
+    }
+
     /**
      * Applies only the status of an object that Portolan does not own, with the object's
      * resourceVersion as the precondition.

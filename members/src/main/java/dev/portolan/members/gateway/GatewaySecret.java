@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.gateway.GatewayPeers;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -62,6 +63,16 @@ public record GatewaySecret(GatewayPeers peers, String authority, String certifi
                 _ ->
                         Document.parse(new SecretData(secret).value(KEY).orElse(""))
                                 .read(GatewaySecret.class));
+    }
+
+    /** Returns true if one Secret can replace the other without undoing a revocation. */
+    public static boolean trustSamePeers(Document one, Document other) {
+        try {
+            return read(one).peers.equals(read(other).peers)
+                    && read(one).authority.equals(read(other).authority);
+        } catch (DocumentException _) {
+            return false; // The resume repairs an edited Secret.
+        }
     }
 
     public Document toSecret() {

@@ -1,6 +1,9 @@
 package dev.portolan.model.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.hash.Hashing;
 
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -45,11 +48,13 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
      * @param overrule the members whose blockers do not count in that request
      * @param takeOver the copies to make templates of, as {@link ResourceKey#toString} prints them;
      *     emptied when done
+     * @param preview asks for {@link Preview#changes}; reset when done
      */
     @RecordBuilder
-    public record Spec(boolean paused, List<ClusterName> overrule, List<String> takeOver)
+    public record Spec(
+            boolean paused, List<ClusterName> overrule, List<String> takeOver, boolean preview)
             implements ControlStateSpecBuilder.With {
-        public static final Spec RUNNING = new Spec(false, List.of(), List.of());
+        public static final Spec RUNNING = new Spec(false, List.of(), List.of(), false);
 
         public Spec {
             overrule = List.copyOf(overrule);
@@ -65,6 +70,8 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
      *     stale
      * @param leaders the latest leaders since then, oldest first
      * @param notTakenOver the reason for each copy that the last take-over left out
+     * @param signingKey a secret that no member learns; empty until the first one is reached
+     * @param unheard the overruled members that may run protected applications of a lost state
      */
     @RecordBuilder
     public record Status(
@@ -73,10 +80,13 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             long termOffset,
             long resumeTerm,
             List<Leader> leaders,
-            Map<String, String> notTakenOver)
+            Map<String, String> notTakenOver,
+            String signingKey,
+            List<ClusterName> unheard)
             implements ControlStateStatusBuilder.With {
         public Status {
             leaders = List.copyOf(leaders);
+            unheard = List.copyOf(unheard);
             notTakenOver = ImmutableSortedMap.copyOf(notTakenOver);
         }
     }
@@ -112,9 +122,14 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
     /**
      * The effects of a resume, and what prevents it.
      *
+     * @param changes the effects as of the last request for them
      * @param omitted the number of changes that are not listed
      */
-    public record Preview(List<Blocker> blockers, List<Change> changes, int omitted) {
+    @RecordBuilder
+    public record Preview(List<Blocker> blockers, List<Change> changes, int omitted)
+            implements ControlStatePreviewBuilder.With {
+        public static final Preview EMPTY = new Preview(List.of(), List.of(), 0);
+
         public Preview {
             blockers = List.copyOf(blockers);
             changes = List.copyOf(changes);
@@ -141,33 +156,29 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
     public record Blocker(ClusterName member, Reason reason, String application) {
         /** The kinds of blocker. */
         public enum Reason {
-            OtherLeader,
-            LeaseNotExpired,
-            Silent,
-            NoLease,
-            UnknownApplication,
-            PrimaryUnconfirmed,
-            PrimaryNotPlaced
+            OtherLeader("sees the live leader of another control cluster"),
+            LeaseNotExpired("has a leader's lease that has not expired yet"),
+            Silent("does not answer"),
+            NoLease("lacks or refuses the leader's lease, so another leader may be alive"),
+            NotJoined("was a member under the last leader, and has no MemberCluster"),
+            UnknownApplication("is the primary of %s; apply that ProtectedApplication again"),
+            Unsigned("reports a role in %s that this federation has not signed"),
+            PrimaryUnconfirmed("does not confirm the primary of %s, so a resume may lose writes"),
+            PrimaryNotPlaced("is the primary of %s, whose workload is not placed there");
+
+            private final String text;
+
+            Reason(String text) {
+                this.text = text;
+            }
+        }
+
+        public boolean suggestsLeader() {
+            return reason == Reason.OtherLeader || reason == Reason.LeaseNotExpired;
         }
 
         public String describe() {
-            return member
-                    + switch (reason) {
-                        case OtherLeader -> " sees the live leader of another control cluster";
-                        case LeaseNotExpired -> " has a leader's lease that has not expired yet";
-                        case Silent -> " does not answer";
-                        case NoLease ->
-                                " has copies but no leader's lease, so another leader may be alive";
-                        case PrimaryUnconfirmed ->
-                                " does not confirm that it is the primary of %s, so its data may be old"
-                                        .formatted(application);
-                        case UnknownApplication ->
-                                " is the primary of %s; apply that ProtectedApplication again"
-                                        .formatted(application);
-                        case PrimaryNotPlaced ->
-                                " is the primary of %s, whose workload is not placed there"
-                                        .formatted(application);
-                    };
+            return member + " " + reason.text.formatted(application);
         }
     }
 
@@ -207,6 +218,25 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
         return status.stale()
                 .map(Stale::cause)
                 .or(() -> Optional.of(Cause.Requested).filter(_ -> spec.paused()));
+    }
+
+    /** Returns what prevents a resume, as far as a leader has found it. */
+    public List<Blocker> blockers() {
+        return status.preview().orElse(Preview.EMPTY).blockers();
+    }
+
+    /** Signs a statement to a member, so that a stale state can believe it when it comes back. */
+    public String sign(ClusterName member, List<?> statement) {
+        return status.signingKey().isEmpty()
+                ? ""
+                : Hashing.hmacSha256(status.signingKey().getBytes(UTF_8))
+                        .hashString(member + " " + statement, UTF_8)
+                        .toString();
+    }
+
+    /** A state without a key knows nothing of the members, and can only believe them. */
+    public boolean verifies(ClusterName member, List<?> statement, String signature) {
+        return status.signingKey().isEmpty() || sign(member, statement).equals(signature);
     }
 
     /** Returns the term that fences a leader's writes to members. */

@@ -67,6 +67,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param trial a token that asks for a trial restore before a planned move or a Restore;
      *     otherwise empty
      * @param backup the granted primary's work with buckets
+     * @param signature the control cluster's signature of {@link #grant}
      */
     @RecordBuilder
     public record Spec(
@@ -87,7 +88,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             MoverSettings mover,
             Optional<Rollback> rollback,
             String trial,
-            Optional<BackupTask> backup)
+            Optional<BackupTask> backup,
+            String signature)
             implements VolumeGroupSpecBuilder.With {
         public Spec {
             claims = List.copyOf(claims);
@@ -119,7 +121,13 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     MoverSettings.DEFAULT,
                     Optional.empty(),
                     "",
-                    Optional.empty());
+                    Optional.empty(),
+                    "");
+        }
+
+        /** Returns the fields that a member must not forge. */
+        public List<?> grant() {
+            return List.of(group, epoch, primary.map(ClusterName::value).orElse(""));
         }
     }
 

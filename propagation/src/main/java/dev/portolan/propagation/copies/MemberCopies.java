@@ -6,7 +6,9 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 
+import dev.portolan.members.connect.WriteAuthority.Request;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -18,6 +20,7 @@ import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
+import dev.portolan.propagation.pause.PauseGate;
 
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -68,7 +71,7 @@ final class MemberCopies {
     }
 
     synchronized void onFederationChanged(FederationChange change) {
-        boolean wasWritable = isWritable();
+        boolean wasWritable = isWritable() && isStale(snapshot) == isStale(change.after());
         snapshot = change.after();
         if (change.reconfigures(view.member())) {
             retryFailures();
@@ -140,14 +143,23 @@ final class MemberCopies {
     private static boolean isWritable(FederationSnapshot snapshot, MemberView view) {
         return view.health().acceptsWrites()
                 && view.observed()
-                && !snapshot.intents().control().isStale()
+                && (!isStale(snapshot)
+                        || PauseGate.leadsAlone(snapshot.intents().control(), view.member()))
                 && view.derivedObjects().isPresent()
                 && snapshot.members().containsKey(view.member());
+    }
+
+    private static boolean isStale(FederationSnapshot snapshot) {
+        return snapshot.intents().control().isStale();
     }
 
     /** Returns the inputs for an object; empty while the member takes no writes. */
     synchronized Optional<Attempt> begin(ResourceKey key) {
         order.onStarted(key);
+        if (isWritable() && isStale(snapshot) && !servesTraffic(key)) {
+            order.onReconciled(key, order.latestChange());
+            return Optional.empty();
+        }
         return isWritable()
                 ? Optional.of(
                         new Attempt(
@@ -160,11 +172,17 @@ final class MemberCopies {
                 : Optional.empty();
     }
 
+    private boolean servesTraffic(ResourceKey key) {
+        Optional<Document> live = Optional.ofNullable(view.managedObjects().get(key));
+        Optional<Document> wanted = view.derivedObjects().map(objects -> objects.get(key));
+        return PauseGate.servesTraffic(new Request(view.member(), key, live, wanted));
+    }
+
     /** Returns the inputs for an audit; empty while the object waits for its turn or its member. */
     synchronized Optional<Attempt> inspect(
             ResourceKey key, FederationSnapshot latest, MemberView latestView) {
         CopyState state = states.getOrDefault(key, CopyState.EMPTY);
-        return isWritable(latest, latestView) && !order.pending().contains(key)
+        return isWritable(latest, latestView) && !isStale(latest) && !order.pending().contains(key)
                 ? Optional.of(
                         new Attempt(
                                 key,

@@ -1,11 +1,11 @@
 package dev.portolan.propagation.pause;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.hash.Hashing;
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Leader;
 import dev.portolan.model.control.Term;
@@ -16,40 +16,64 @@ import dev.portolan.model.resource.Revision;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The Lease in which a leader announces itself to a member. The log records each announcement
  * first, so one that the log lacks proves that the state is stale. Pure.
  *
- * <p>An announcement is signed with the UID of the MemberCluster, which the member does not learn.
- * So no member can pause the federation.
+ * <p>An announcement is signed, so no member can pause the federation or forge a term.
  */
 record LeaderLease(Document object) {
     /** The number of leaders that the log remembers. */
     static final int MAX_LEADERS = 32;
 
     private static final String SIGNATURE = "portolan.dev/signature";
+    private static final String MEMBERS = "portolan.dev/members";
+    private static final DateTimeFormatter MICRO_TIME =
+            new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     static LeaderLease of(
-            ResourceKey key, Leader leader, String memberUid, Duration duration, Instant now) {
+            ResourceKey key, Leader leader, Set<ClusterName> members, Duration duration) {
         ObjectNode root = ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", key);
         root.withObject("/metadata/annotations")
                 .put(ManagedMetadata.TERM, Long.toString(leader.term()))
                 .put(ManagedMetadata.REVISION, Long.toString(leader.revision()))
-                .put(SIGNATURE, sign(leader, memberUid));
+                .put(MEMBERS, Joiner.on(',').join(members));
         root.putObject("spec")
                 .put("holderIdentity", leader.id())
-                .put("leaseDurationSeconds", Math.max(1, duration.toSeconds()))
-                .put(
-                        "renewTime",
-                        new DateTimeFormatterBuilder()
-                                .appendInstant(6)
-                                .toFormatter(Locale.ROOT)
-                                .format(now));
+                .put("leaseDurationSeconds", Math.max(1, duration.toSeconds()));
         return new LeaderLease(Document.wrap(root));
+    }
+
+    /** Returns a member's lease, unless it is forged. */
+    static Optional<LeaderLease> verified(
+            Optional<Document> object, ClusterName member, ControlState control) {
+        return object.map(LeaderLease::new)
+                .filter(lease ->
+                        control.verifies(member, lease.statement(), lease.annotation(SIGNATURE)));
+    }
+
+    Document renewal(ClusterName member, ControlState control, Instant now) {
+        return object.edit(root -> {
+            root.withObject("/metadata").retain("name", "namespace", "annotations");
+            root.withObject("/metadata/annotations")
+                    .put(SIGNATURE, control.sign(member, statement()));
+            root.withObject("/spec").put("renewTime", MICRO_TIME.format(now));
+        });
+    }
+
+    /** Returns the members that the leader had. */
+    Stream<ClusterName> members() {
+        return Splitter.on(',')
+                .splitToStream(annotation(MEMBERS))
+                .flatMap(name -> ClusterName.tryParse(name).stream());
     }
 
     Leader leader() {
@@ -63,10 +87,8 @@ record LeaderLease(Document object) {
         return Duration.ofSeconds(object.at("spec", "leaseDurationSeconds").asInt());
     }
 
-    /**
-     * Returns true if this is a genuine announcement that a state neither knows nor has superseded.
-     */
-    boolean overtakes(ControlState.Status state, String memberUid) {
+    /** Returns true if a state neither knows this announcement nor has superseded it. */
+    boolean overtakes(ControlState.Status state) {
         Leader announced = leader();
         List<Leader> known = state.leaders();
         long oldestTerm =
@@ -76,13 +98,16 @@ record LeaderLease(Document object) {
                         .noneMatch(leader ->
                                 leader.id().equals(announced.id())
                                         && leader.revision() >= announced.revision())
-                && object.text("metadata", "annotations", SIGNATURE)
-                        .equals(sign(announced, memberUid));
+                && !state.signingKey().isEmpty();
     }
 
-    private static String sign(Leader leader, String memberUid) {
-        return Hashing.hmacSha256(("member " + memberUid).getBytes(UTF_8))
-                .hashString(leader.id() + " " + leader.term() + " " + leader.revision(), UTF_8)
-                .toString();
+    private List<?> statement() {
+        Leader leader = leader();
+        return List.of(
+                leader.id(), leader.term(), leader.revision(), duration(), annotation(MEMBERS));
+    }
+
+    private String annotation(String name) {
+        return object.text("metadata", "annotations", name);
     }
 }

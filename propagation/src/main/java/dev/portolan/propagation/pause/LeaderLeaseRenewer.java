@@ -6,11 +6,10 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Leader;
-import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -18,16 +17,19 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Renews the {@link LeaderLease} in each member, and pauses the control cluster if a lease shows
@@ -37,7 +39,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLeaseRenewer.class);
 
     private final LeaderContext leader;
-    private final MemberPort members;
+    private final Function<ClusterName, MemberConnection> members;
     private final PauseGate gate;
     private final LeaseSightings sightings;
     private final Term term;
@@ -48,7 +50,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
 
     public LeaderLeaseRenewer(
             LeaderContext leader,
-            MemberPort members,
+            Function<ClusterName, MemberConnection> members,
             PauseGate gate,
             LeaseSightings sightings,
             Term term) {
@@ -66,10 +68,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
      */
     public static boolean tryCheck(LeaderContext leader, MemberConnection connection) {
         try {
-            return pauseIfOvertaken(
-                    leader,
-                    connection.member(),
-                    connection.get(leader.federation().leaderLease()).map(LeaderLease::new));
+            return pauseIfOvertaken(leader, connection.member(), read(leader, connection));
         } catch (StoreException e) {
             LOG.warn("event=pause-not-stored member={} reason={}", connection.member(), e.reason());
             return false;
@@ -84,11 +83,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             LeaderContext leader, ClusterName member, Optional<LeaderLease> lease) {
         Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
         ControlState control = ControlState.of(stored);
-        if (control.isStale()
-                || lease.isEmpty()
-                || uidOf(member, leader)
-                        .filter(uid -> lease.get().overtakes(control.status(), uid))
-                        .isEmpty()) {
+        if (control.isStale() || lease.isEmpty() || !lease.get().overtakes(control.status())) {
             return true;
         }
         long known =
@@ -106,10 +101,9 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         return isWritten;
     }
 
-    private static Optional<String> uidOf(ClusterName member, LeaderContext leader) {
-        return leader.store()
-                .get(MemberCluster.key(member), ReadConsistency.LOCAL)
-                .map(object -> object.content().uid());
+    private static Optional<LeaderLease> read(LeaderContext leader, MemberConnection connection) {
+        Optional<Document> object = connection.get(leader.federation().leaderLease());
+        return LeaderLease.verified(object, connection.member(), ControlState.in(leader.store()));
     }
 
     @Override
@@ -133,13 +127,16 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
 
     @Override
     public ReconcileResult reconcile(ClusterName member) {
-        Optional<String> uid = uidOf(member, leader);
-        if (uid.isEmpty()) {
+        return leader.withSnapshot(snapshot -> reconcile(member, snapshot));
+    }
+
+    private ReconcileResult reconcile(ClusterName member, FederationSnapshot snapshot) {
+        if (!snapshot.members().containsKey(member)) {
             sightings.forget(member);
             return ReconcileResult.DONE;
         }
         try {
-            if (!tryRenew(member, uid.get())) {
+            if (!tryRenew(member, snapshot)) {
                 return ReconcileResult.RETRY;
             }
         } catch (MemberException e) {
@@ -159,37 +156,40 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
                         : leader.options().heartbeatTimeout().dividedBy(3));
     }
 
-    private boolean tryRenew(ClusterName member, String uid) {
-        ResourceKey key = leader.federation().leaderLease();
-        Optional<LeaderLease> lease = members.get(member, key).map(LeaderLease::new);
+    private boolean tryRenew(ClusterName member, FederationSnapshot snapshot) {
+        MemberConnection connection = members.apply(member);
+        Optional<LeaderLease> lease = read(leader, connection);
         if (!pauseIfOvertaken(leader, member, lease)) {
             return false;
         }
+        Function<LeaderLease, Document> renewal =
+                found ->
+                        found.renewal(
+                                member, ControlState.in(leader.store()), leader.clock().instant());
         if (ControlState.in(leader.store()).isStale()) {
-            sightings.record(member, lease);
+            // A lease that cannot be renewed stays unchanged under a live leader, too.
+            sightings.record(
+                    member, lease.filter(found -> !connection.wouldRefuse(renewal.apply(found))));
             return true;
         }
         sightings.forget(member);
-        Optional<Leader> announcement = recordAnnouncement();
-        announcement.ifPresent(self ->
-                members.apply(
-                        member,
-                        LeaderLease.of(
-                                        key,
-                                        self,
-                                        uid,
-                                        leader.options().heartbeatTimeout(),
-                                        leader.clock().instant())
-                                .object(),
-                        term));
-        return announcement.isPresent();
+        ResourceKey key = leader.federation().leaderLease();
+        Duration duration = leader.options().heartbeatTimeout();
+        return recordAnnouncement(
+                        snapshot.members().find(member).orElseThrow().object().content().uid())
+                .map(self -> LeaderLease.of(key, self, snapshot.members().keySet(), duration))
+                .map(renewal)
+                .map(object -> connection.apply(object, term, MemberConnection.WriteGuard.NONE))
+                .isPresent();
     }
 
     /**
      * Returns what the log allows this leader to announce; empty after a conflict. It advances only
      * if a member was changed, so an idle log stays idle.
+     *
+     * @param memberUid a random value that the member does not learn, for the first signing key
      */
-    private synchronized Optional<Leader> recordAnnouncement() {
+    private synchronized Optional<Leader> recordAnnouncement(String memberUid) {
         Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
         ControlState control = ControlState.of(stored);
         List<Leader> leaders = new ArrayList<>(control.status().leaders());
@@ -207,9 +207,11 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         if (leaders.size() > LeaderLease.MAX_LEADERS) {
             leaders.removeFirst();
         }
-        Write write =
-                control.withStatus(control.status().withLeaders(leaders))
-                        .replacing(stored, leader.clock().instant());
+        ControlState.Status status = control.status().withLeaders(leaders);
+        if (status.signingKey().isEmpty()) {
+            status = status.withSigningKey(memberUid + " " + id);
+        }
+        Write write = control.withStatus(status).replacing(stored, leader.clock().instant());
         if (!(leader.store().write(write) instanceof WriteOutcome.Written)) {
             return Optional.empty();
         }

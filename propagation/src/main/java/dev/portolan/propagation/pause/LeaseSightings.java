@@ -4,13 +4,12 @@ import com.google.common.base.Ticker;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState.Blocker;
-import dev.portolan.model.resource.Document;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * The leader leases that a stale control cluster has read. As in Kubernetes' leader election, a
@@ -40,7 +39,8 @@ public final class LeaseSightings {
                 (_, last) ->
                         last != null && last.lease().equals(lease)
                                 ? new Sighting(lease, last.firstNanos(), now, last.wasRenewed())
-                                : new Sighting(lease, now, now, last != null));
+                                : new Sighting(
+                                        lease, now, now, last != null && last.lease().isPresent()));
     }
 
     void forget(ClusterName member) {
@@ -64,9 +64,11 @@ public final class LeaseSightings {
                                 : Blocker.Reason.LeaseNotExpired);
     }
 
-    Stream<Document> leases() {
+    Optional<LeaderLease> newest() {
         return byMember.values().stream()
                 .flatMap(seen -> seen.lease().stream())
-                .map(LeaderLease::object);
+                .max(
+                        Comparator.comparingLong((LeaderLease lease) -> lease.leader().term())
+                                .thenComparing(lease -> lease.object().text("spec", "renewTime")));
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Action;
 import dev.portolan.model.cluster.ControlState.Change;
@@ -19,6 +20,7 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,60 +38,43 @@ final class ResumePreview {
 
     private ResumePreview() {}
 
-    static ControlState.Preview of(
-            LeaderContext leader,
-            FederationSnapshot snapshot,
-            List<ControlState.Blocker> blockers) {
-        PropagationControls controls =
-                snapshot.controls()
-                        .withSuspendedMembers(
-                                Maps.filterValues(
-                                                snapshot.members(),
-                                                member -> member.cluster().spec().suspend())
-                                        .keySet());
+    static ControlState.Preview of(LeaderContext leader, FederationSnapshot snapshot) {
+        Set<ClusterName> suspended =
+                Maps.filterValues(snapshot.members(), member -> member.cluster().spec().suspend())
+                        .keySet();
+        PropagationControls controls = snapshot.controls().withSuspendedMembers(suspended);
+        Instant now = leader.clock().instant();
         List<Change> changes = new ArrayList<>();
-        snapshot.members()
-                .forEach((name, member) -> {
-                    MemberView view = leader.views().view(name);
-                    if (!view.observed()) {
-                        return;
-                    }
-                    var context =
-                            new ApplyContext(
-                                    member.cluster(),
-                                    snapshot.intents(),
-                                    Map.of(),
-                                    view.managedObjects(),
-                                    leader.views().replicaCounts(),
-                                    view.facts(),
-                                    member.adoption(),
-                                    controls);
-                    var planner =
-                            new ApplyStateMachine(
-                                    leader.federation(), leader.options(), CopyAdmission.NONE);
-                    for (ResourceKey key :
-                            Sets.union(
-                                    snapshot.intents().byMember().get(name),
-                                    view.managedObjects().keySet())) {
-                        CopyPlan plan =
-                                planner.plan(
-                                                key,
-                                                CopyState.EMPTY,
-                                                context,
-                                                Set.of(),
-                                                leader.clock().instant())
-                                        .plan();
-                        actionOf(key, plan, context)
-                                .ifPresent(action ->
-                                        changes.add(new Change(action, key.toString(), name)));
-                    }
-                });
+        for (FederationSnapshot.Member member : snapshot.members().values()) {
+            ClusterName name = member.cluster().name();
+            MemberView view = leader.views().view(name);
+            if (!view.observed()) {
+                continue;
+            }
+            var context =
+                    new ApplyContext(
+                            member.cluster(),
+                            snapshot.intents(),
+                            Map.of(),
+                            view.managedObjects(),
+                            leader.views().replicaCounts(),
+                            view.facts(),
+                            member.adoption(),
+                            controls);
+            var planner =
+                    new ApplyStateMachine(
+                            leader.federation(), leader.options(), CopyAdmission.NONE);
+            Set<ResourceKey> placed = snapshot.intents().byMember().get(name);
+            for (ResourceKey key : Sets.union(placed, view.managedObjects().keySet())) {
+                CopyPlan plan = planner.plan(key, CopyState.EMPTY, context, Set.of(), now).plan();
+                actionOf(key, plan, context)
+                        .ifPresent(action -> changes.add(new Change(action, key.toString(), name)));
+            }
+        }
         changes.sort(Comparator.comparing(Change::action).thenComparing(Change::object));
         int listed = Math.min(changes.size(), MAX_LISTED);
         return new ControlState.Preview(
-                blockers.stream().limit(MAX_LISTED).toList(),
-                changes.subList(0, listed),
-                changes.size() - listed);
+                List.of(), changes.subList(0, listed), changes.size() - listed);
     }
 
     private static Optional<Action> actionOf(ResourceKey key, CopyPlan plan, ApplyContext context) {

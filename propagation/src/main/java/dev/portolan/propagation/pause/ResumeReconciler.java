@@ -11,18 +11,22 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Blocker;
+import dev.portolan.model.cluster.ControlState.Blocker.Reason;
+import dev.portolan.model.cluster.ControlState.Preview;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.model.volume.ReportedPrimary;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -30,13 +34,18 @@ import dev.portolan.propagation.observe.LeaderContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -53,7 +62,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
      */
     static final long TERM_LEAD = 1L << 20;
 
-    /** A term that is further ahead is forged, and could exhaust the range. */
+    /** A copy's term that is further ahead of the leases is forged, and could exhaust the range. */
     private static final long MAX_TERM_GAP = 1L << 40;
 
     private final LeaderContext leader;
@@ -106,7 +115,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                         next.status().resumeTerm(),
                         control.spec().overrule());
             }
-            return control.isPaused()
+            return control.isPaused() || !control.status().unheard().isEmpty()
                     ? ReconcileResult.after(leader.options().probeInterval())
                     : ReconcileResult.DONE;
         });
@@ -114,37 +123,43 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
 
     private ControlState decide(ControlState control, FederationSnapshot snapshot) {
         List<Blocker> blockers = control.isStale() ? blockers(snapshot) : List.of();
-        ControlState shown =
-                control.withStatus(
+        Preview last = control.status().preview().orElse(Preview.EMPTY);
+        // Planning every copy is costly, so it needs a request.
+        boolean plans = control.spec().preview() || (control.isStale() && !control.spec().paused());
+        Optional<Preview> preview =
+                control.cause()
+                        .map(_ -> plans ? ResumePreview.of(leader, snapshot) : last)
+                        .map(found ->
+                                found.withBlockers(
+                                        blockers.stream()
+                                                .limit(ResumePreview.MAX_LISTED)
+                                                .toList()));
+        var shown =
+                new ControlState(
+                        control.spec().withPreview(false),
                         control.status()
                                 .withStale(control.status().stale().map(this::dated))
-                                .withPreview(
-                                        control.cause()
-                                                .map(_ ->
-                                                        ResumePreview.of(
-                                                                leader, snapshot, blockers))));
+                                .withPreview(preview)
+                                .withUnheard(unheard(control.status().unheard(), snapshot)));
         if (!control.isStale() || control.spec().paused() || !control.spec().takeOver().isEmpty()) {
             waiting.reset();
             return shown;
         }
-        List<Blocker.Reason> reasons =
+        List<Reason> reasons =
                 blockers.stream()
                         .filter(blocker -> !control.spec().overrule().contains(blocker.member()))
                         .map(Blocker::reason)
                         .toList();
         if (reasons.isEmpty()) {
-            return resumed(control);
+            return resumed(control, snapshot);
         }
         if (!waiting.isRunning()) {
             waiting.start();
         }
         // A request that stayed open would let a rehearsal take over in production's next outage.
+        Duration patience = leader.options().heartbeatTimeout().multipliedBy(3);
         boolean isRefused =
-                reasons.contains(Blocker.Reason.OtherLeader)
-                        || waiting.elapsed()
-                                        .compareTo(
-                                                leader.options().heartbeatTimeout().multipliedBy(3))
-                                > 0;
+                reasons.contains(Reason.OtherLeader) || waiting.elapsed().compareTo(patience) > 0;
         return isRefused ? shown.withSpec(ControlState.Spec.RUNNING.withPaused(true)) : shown;
     }
 
@@ -154,114 +169,133 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                 stale.cause(), stale.knownRevision(), Optional.of(stale.since().orElse(now)));
     }
 
-    private ControlState resumed(ControlState control) {
-        long own = control.memberTerm(term).value();
-        Stream<Document> copies =
-                leader.views().all().values().stream()
-                        .flatMap(view ->
-                                Stream.concat(
-                                        view.managedObjects().values().stream(),
-                                        members
-                                                .cached(view.member(), ResourceType.VOLUME_GROUPS)
-                                                .orElse(Map.of())
-                                                .values()
-                                                .stream()));
-        long next =
-                TERM_LEAD
-                        + Stream.concat(sightings.leases(), copies)
-                                .flatMap(object -> ManagedMetadata.term(object).stream())
-                                .mapToLong(Term::value)
-                                .filter(known -> known - own < MAX_TERM_GAP)
-                                .reduce(own, Math::max);
+    private ControlState resumed(ControlState control, FederationSnapshot snapshot) {
+        long announced = sightings.newest().map(lease -> lease.leader().term()).orElse(0L);
+        long proven = Math.clamp(announced, control.memberTerm(term).value(), Long.MAX_VALUE / 2);
+        long highest =
+                snapshot.members().keySet().stream()
+                        .flatMap(member ->
+                                Stream.of(
+                                        leader.views().view(member).managedObjects(),
+                                        volumeGroupsIn(member).orElse(Map.of())))
+                        .flatMap(objects -> objects.values().stream())
+                        .flatMap(object -> ManagedMetadata.term(object).stream())
+                        .mapToLong(Term::value)
+                        .filter(known -> known - proven < MAX_TERM_GAP)
+                        .reduce(proven, Math::max);
         return ControlState.INITIAL.withStatus(
                 ControlState.INITIAL
                         .status()
-                        .withResumeTerm(next)
-                        .withTermOffset(next - term.value()));
+                        .withSigningKey(control.status().signingKey())
+                        .withUnheard(unheard(control.spec().overrule(), snapshot))
+                        .withResumeTerm(highest + TERM_LEAD)
+                        .withTermOffset(highest + TERM_LEAD - term.value()));
+    }
+
+    /** Returns those members that may have a volume group of which the log has no lease. */
+    private List<ClusterName> unheard(List<ClusterName> names, FederationSnapshot snapshot) {
+        return names.stream()
+                .filter(snapshot.members()::containsKey)
+                .filter(name -> !isListed(name, snapshot) || hasUnknownGroup(name))
+                .toList();
+    }
+
+    private boolean hasUnknownGroup(ClusterName name) {
+        return GroupReport.in(members, List.of(name))
+                .map(report -> VolumeGroup.leaseKey(report.name()))
+                .anyMatch(lease -> leader.store().get(lease, ReadConsistency.LOCAL).isEmpty());
+    }
+
+    private boolean isListed(ClusterName name, FederationSnapshot snapshot) {
+        MemberCluster member = snapshot.members().find(name).orElseThrow().cluster();
+        return leader.views().view(name).observed()
+                && (member.lacksApi(VolumeGroup.API) || volumeGroupsIn(name).isPresent());
+    }
+
+    private Optional<Map<ResourceKey, Document>> volumeGroupsIn(ClusterName member) {
+        return members.cached(member, ResourceType.VOLUME_GROUPS);
     }
 
     private List<Blocker> blockers(FederationSnapshot snapshot) {
         List<Blocker> blockers = new ArrayList<>();
-        snapshot.members()
-                .forEach((name, member) -> {
-                    boolean isListed =
-                            leader.views().view(name).observed()
-                                    && (member.cluster().lacksApi(VolumeGroup.API)
-                                            || members.cached(name, ResourceType.VOLUME_GROUPS)
-                                                    .isPresent());
-                    // A member that has joined during the pause has no lease yet.
-                    boolean hasCopies = !leader.views().view(name).managedObjects().isEmpty();
-                    sightings
-                            .objectionOf(name)
-                            .filter(reason -> hasCopies || reason != Blocker.Reason.NoLease)
-                            .or(() -> Optional.of(Blocker.Reason.Silent).filter(_ -> !isListed))
-                            .ifPresent(reason -> blockers.add(new Blocker(name, reason, "")));
-                });
-        List<ReportedPrimary> primaries =
-                ReportedPrimary.in(members, snapshot.members().keySet(), Namespace.NONE);
-        for (ReportedPrimary primary : primaries) {
-            ResourceKey application = primary.application();
-            objectionOf(primary, snapshot)
-                    .ifPresent(reason ->
-                            blockers.add(
-                                    new Blocker(
-                                            primary.member(),
-                                            reason,
-                                            application.namespace() + "/" + application.name())));
+        Set<ClusterName> names = snapshot.members().keySet();
+        for (ClusterName name : names) {
+            // A member that has joined during the pause has no lease yet.
+            boolean hasCopies = !leader.views().view(name).managedObjects().isEmpty();
+            sightings
+                    .objectionOf(name)
+                    .filter(reason -> hasCopies || reason != Reason.NoLease)
+                    .or(() -> Optional.of(Reason.Silent).filter(_ -> !isListed(name, snapshot)))
+                    .ifPresent(reason -> blockers.add(new Blocker(name, reason, "")));
         }
-        blockers.addAll(unconfirmedPrimaries(primaries, snapshot));
-        return blockers.stream().distinct().toList();
-    }
-
-    /** The lost state may have moved an application, and then deleted it or used a new member. */
-    private static List<Blocker> unconfirmedPrimaries(
-            List<ReportedPrimary> primaries, FederationSnapshot snapshot) {
-        Multimap<ResourceKey, ReportedPrimary> reported =
-                Multimaps.index(primaries, ReportedPrimary::application);
-        List<Blocker> blockers = new ArrayList<>();
-        for (ResourceKey key :
+        sightings.newest().stream()
+                .flatMap(LeaderLease::members)
+                .filter(name -> !names.contains(name))
+                .forEach(name -> blockers.add(new Blocker(name, Reason.NotJoined, "")));
+        Multimap<ResourceKey, GroupReport> reports =
+                Multimaps.index(GroupReport.in(members, names).toList(), GroupReport::application);
+        var applications = new TreeSet<>(reports.keySet());
+        applications.addAll(
                 ResourceRanges.ofType(
-                        snapshot.objects().keySet(), ResourceType.PROTECTED_APPLICATIONS)) {
-            ProtectedApplication application =
-                    ProtectedApplication.read(snapshot.objects().find(key).orElseThrow().content());
-            List<ClusterName> confirmed =
-                    reported.get(key).stream().map(ReportedPrimary::member).toList();
-            application
-                    .status()
-                    .primary()
-                    .filter(snapshot.members()::containsKey)
-                    .filter(member -> !confirmed.contains(member))
-                    .map(member ->
-                            new Blocker(
-                                    member,
-                                    Blocker.Reason.PrimaryUnconfirmed,
-                                    application.qualifiedName()))
-                    .ifPresent(blockers::add);
+                        snapshot.objects().keySet(), ResourceType.PROTECTED_APPLICATIONS));
+        for (ResourceKey key : applications) {
+            String name = key.namespace() + "/" + key.name();
+            objections(key, reports.get(key), snapshot)
+                    .forEach((member, reason) -> blockers.add(new Blocker(member, reason, name)));
         }
         return blockers;
     }
 
-    /** A resume must not move a running primary's workload to where the backup had it. */
-    private static Optional<Blocker.Reason> objectionOf(
-            ReportedPrimary primary, FederationSnapshot snapshot) {
-        Optional<StoredObject> stored = snapshot.objects().find(primary.application());
-        if (stored.isEmpty()) {
-            return Optional.of(Blocker.Reason.UnknownApplication);
+    /**
+     * A resume must not return an application to old data. The newest grant is proven if its
+     * primary and all replicas report, because the next one would have gone to one of them.
+     */
+    private static Map<ClusterName, Reason> objections(
+            ResourceKey key, Collection<GroupReport> reports, FederationSnapshot snapshot) {
+        Map<ClusterName, Reason> objections = new TreeMap<>();
+        List<GroupReport> signed = new ArrayList<>();
+        for (GroupReport report : reports) {
+            if (report.isSignedBy(snapshot.intents().control())) {
+                signed.add(report);
+            } else {
+                objections.put(report.member(), Reason.Unsigned);
+            }
         }
-        ProtectedApplication application = ProtectedApplication.read(stored.get().content());
-        // A resume would return to its old data, and report no loss.
-        if (primary.isSuperseded()) {
-            return Optional.of(Blocker.Reason.PrimaryUnconfirmed);
+        Optional<Document> stored = snapshot.objects().find(key).map(StoredObject::content);
+        Optional<ProtectedApplication> application = stored.map(ProtectedApplication::read);
+        Set<ClusterName> missing = new HashSet<>();
+        application
+                .flatMap(found -> found.status().primary())
+                .filter(primary -> !signed.isEmpty() || snapshot.members().containsKey(primary))
+                .ifPresent(missing::add);
+        for (GroupReport newest : GroupReport.newest(signed.stream())) {
+            newest.group().spec().primary().ifPresent(missing::add);
+            newest.group().spec().sendTo().forEach(replica -> missing.add(replica.member()));
+            if (newest.isOfPrimary()) {
+                application
+                        .map(found -> objectionOf(newest, found, snapshot))
+                        .orElse(Optional.of(Reason.UnknownApplication))
+                        .ifPresent(reason -> objections.put(newest.member(), reason));
+            }
+        }
+        if (stored.isPresent() && !ObjectFields.isTerminating(stored.get())) {
+            signed.forEach(report -> missing.remove(report.member()));
+            missing.forEach(member -> objections.putIfAbsent(member, Reason.PrimaryUnconfirmed));
+        }
+        return objections;
+    }
+
+    /** A resume must not move a running primary's workload to where the backup had it. */
+    private static Optional<Reason> objectionOf(
+            GroupReport primary, ProtectedApplication application, FederationSnapshot snapshot) {
+        if (primary.knowsEpochAfter(primary.epoch())) {
+            return Optional.of(Reason.PrimaryUnconfirmed);
         }
         Set<ClusterName> placed = snapshot.intents().membersOf(application.workloadKey());
-        boolean agrees =
-                !primary.isNewsTo(application.status())
-                        && (placed.isEmpty()
-                                || application
-                                        .status()
-                                        .workloadMember()
-                                        .map(placed::contains)
-                                        .orElse(true));
-        return Optional.of(Blocker.Reason.PrimaryNotPlaced).filter(_ -> !agrees);
+        ProtectedApplication.Status status = application.status();
+        boolean isPlaced =
+                placed.isEmpty() || status.workloadMember().map(placed::contains).orElse(true);
+        return Optional.of(Reason.PrimaryNotPlaced)
+                .filter(_ -> primary.isNewsTo(status) || !isPlaced);
     }
 }

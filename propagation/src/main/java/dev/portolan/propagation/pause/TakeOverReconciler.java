@@ -115,7 +115,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         var done =
                 new ControlState(
                         control.spec().withTakeOver(later).withPaused(control.isPaused()),
-                        control.status().withNotTakenOver(refusals).withPreview(Optional.empty()));
+                        control.status().withNotTakenOver(refusals));
         return ReconcileResult.write(List.of(done.replacing(stored, leader.clock().instant())));
     }
 
@@ -164,18 +164,14 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                 return Optional.empty();
             }
         }
+        boolean isOnlyVersion = isNew && copies.size() == 1;
+        Comparator<Document> byRevision =
+                Comparator.comparing(copy -> ManagedMetadata.revision(copy).orElse(Revision.ZERO));
         Optional<ClusterName> source =
-                Maps.filterValues(
-                                newer,
-                                copy ->
-                                        !ManagedMetadata.isOverridden(copy)
-                                                || (isNew && copies.size() == 1))
-                        .entrySet()
-                        .stream()
-                        .max(
-                                Comparator.comparing(copy ->
-                                        ManagedMetadata.revision(copy.getValue())
-                                                .orElse(Revision.ZERO)))
+                newer.entrySet().stream()
+                        .filter(copy ->
+                                isOnlyVersion || !ManagedMetadata.isOverridden(copy.getValue()))
+                        .max(Map.Entry.comparingByValue(byRevision))
                         .map(Map.Entry::getKey);
         if (source.isEmpty()) {
             return Optional.of(
@@ -233,69 +229,53 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                         .flatMap(copy -> ManagedMetadata.share(copy).stream())
                         .mapToInt(Integer::intValue)
                         .summaryStatistics();
-        Document content =
-                CopyTemplate.of(
-                        live.get(),
-                        snapshot.members().find(source).orElseThrow().cluster(),
-                        old.map(StoredObject::content));
-        Optional<Boolean> isDivided =
-                shares.getCount() > 1 ? isDivided(content, snapshot) : Optional.of(true);
-        if (isDivided.isEmpty()) {
+        MemberCluster cluster = snapshot.members().find(source).orElseThrow().cluster();
+        Document content = CopyTemplate.of(live.get(), cluster, old.map(StoredObject::content));
+        Optional<Boolean> policyDivides = isDivided(content, snapshot);
+        if (shares.getCount() > 1 && policyDivides.isEmpty()) {
             return Optional.of(
                     "runs in several members, so its replica count depends on its policy; apply"
                             + " that first");
         }
-        boolean mayLackShares = shares.getCount() > 0 && isDivided(content, snapshot).orElse(true);
+        boolean isDivided = shares.getCount() > 0 && policyDivides.orElse(true);
+        ControlState control = snapshot.intents().control();
         Optional<String> doubt =
-                snapshot.members().keySet().stream()
-                        .filter(member -> mayLackShares && !leader.views().view(member).observed())
-                        .findFirst()
-                        .map(member ->
-                                "may have more replicas in " + member + ", which does not answer")
-                        .or(() ->
-                                old.flatMap(stored ->
-                                        CopyTemplate.reasonToKeep(
-                                                stored.content(),
-                                                live.get(),
-                                                snapshot.intents().control())));
+                old.flatMap(stored ->
+                                CopyTemplate.reasonToKeep(stored.content(), live.get(), control))
+                        .or(() -> isDivided ? uncountedReplicas(snapshot) : Optional.empty());
         if (!isNamed && doubt.isPresent()) {
             return Optional.of(doubt.get() + NAME_IT);
         }
-        Document template =
-                content.edit(root -> {
-                    old.ifPresent(stored ->
-                            root.withObject("/metadata")
-                                    .put("resourceVersion", stored.revision().toString()));
-                    if (shares.getCount() > 0) {
-                        WorkloadInterpreter.putCount(
-                                root,
-                                snapshot.intents().replicasPath(key.type()),
-                                isDivided.get()
-                                        ? Ints.saturatedCast(shares.getSum())
-                                        : shares.getMax());
-                    }
-                    if (old.isEmpty() && root.at("/spec/ordinals") instanceof ObjectNode ordinals) {
-                        ordinals.put(
-                                "start",
-                                copies.stream()
-                                        .mapToInt(StatefulSetOrdinals::start)
-                                        .min()
-                                        .orElseThrow());
-                    }
-                });
+        ObjectNode root = content.mutableCopy();
+        if (shares.getCount() > 0) {
+            int count = isDivided ? Ints.saturatedCast(shares.getSum()) : shares.getMax();
+            WorkloadInterpreter.putCount(root, snapshot.intents().replicasPath(key.type()), count);
+        }
+        if (old.isPresent()) {
+            root.withObject("/metadata").put("resourceVersion", old.get().revision().toString());
+        } else if (root.at("/spec/ordinals") instanceof ObjectNode ordinals) {
+            ordinals.put(
+                    "start",
+                    copies.stream().mapToInt(StatefulSetOrdinals::start).min().orElseThrow());
+        }
         var namespace = ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name());
         Optional<String> refusal =
                 find(namespace).isPresent()
                         ? Optional.empty()
-                        : writer.write(namespace, namespaceTemplate(namespace, source, snapshot));
-        return refusal.or(() -> writer.write(key, template));
+                        : writer.write(namespace, namespaceTemplate(namespace, cluster));
+        return refusal.or(() -> writer.write(key, Document.wrap(root)));
+    }
+
+    private Optional<String> uncountedReplicas(FederationSnapshot snapshot) {
+        return snapshot.members().keySet().stream()
+                .filter(member -> !leader.views().view(member).observed())
+                .findFirst()
+                .map(member -> "may have more replicas in " + member + ", which does not answer");
     }
 
     /** A bare template would remove the labels of the copies, such as those of Pod Security. */
-    private Document namespaceTemplate(
-            ResourceKey key, ClusterName source, FederationSnapshot snapshot) {
-        MemberCluster cluster = snapshot.members().find(source).orElseThrow().cluster();
-        return members.get(source, key)
+    private Document namespaceTemplate(ResourceKey key, MemberCluster cluster) {
+        return members.get(cluster.name(), key)
                 .filter(copy ->
                         copy.name().equals(key.name())
                                 && ManagedMetadata.isManagedBy(copy, leader.federation()))

@@ -65,6 +65,7 @@ import dev.portolan.propagation.rollout.RolloutController;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,8 +167,9 @@ public final class MembersRuntime implements AutoCloseable {
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections));
         connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
-        controllers =
-                host.driver().apply(ports, leaderControllers(limitedStore, writes, extensions));
+        List<Controller<?>> all = new ArrayList<>(observers(host.ticker()));
+        all.addAll(leaderControllers(limitedStore, writes, extensions));
+        controllers = host.driver().apply(ports, all);
     }
 
     /**
@@ -187,10 +189,8 @@ public final class MembersRuntime implements AutoCloseable {
                 ports, limitedStore, writes, extensions, options, federation, clock);
     }
 
-    private List<Controller<?>> leaderControllers(
-            ResourceStore limitedStore, MemberWriteObserver writes, Extensions extensions) {
-        var applies = new Listeners<ClusterName>();
-        Ticker ticker = extensions.host().ticker();
+    /** Returns the controllers that follow the store and the members, and pause or resume. */
+    private List<Controller<?>> observers(Ticker ticker) {
         var sightings = new LeaseSightings(ticker, options.heartbeatTimeout());
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed()),
@@ -208,6 +208,28 @@ public final class MembersRuntime implements AutoCloseable {
                                 "observation",
                                 term -> new ObservationReconciler(contextOf(term), sessions))
                         .withBatchDelay(OBSERVATION_DELAY),
+                ofMembers(
+                                "leader-leases",
+                                term ->
+                                        new LeaderLeaseRenewer(
+                                                contextOf(term),
+                                                sessions::verifiedConnection,
+                                                gate,
+                                                sightings,
+                                                term))
+                        .withMaxBackoff(options.probeInterval()),
+                Controller.of(
+                        "resume",
+                        Concurrency.PER_KEY,
+                        term ->
+                                new ResumeReconciler(
+                                        contextOf(term), sessions, sightings, ticker, term)));
+    }
+
+    private List<Controller<?>> leaderControllers(
+            ResourceStore limitedStore, MemberWriteObserver writes, Extensions extensions) {
+        var applies = new Listeners<ClusterName>();
+        return List.of(
                 ofMembers(
                         "derived-objects",
                         term ->
@@ -231,18 +253,6 @@ public final class MembersRuntime implements AutoCloseable {
                                         term,
                                         sessions::verifiedConnection,
                                         writes)),
-                ofMembers(
-                                "leader-leases",
-                                term ->
-                                        new LeaderLeaseRenewer(
-                                                contextOf(term), sessions, gate, sightings, term))
-                        .withMaxBackoff(options.probeInterval()),
-                Controller.of(
-                        "resume",
-                        Concurrency.PER_KEY,
-                        term ->
-                                new ResumeReconciler(
-                                        contextOf(term), sessions, sightings, ticker, term)),
                 Controller.of(
                         "removals",
                         STORE_WRITERS,

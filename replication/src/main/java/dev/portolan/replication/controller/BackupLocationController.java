@@ -88,6 +88,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
 
     private final ReplicationControllers.Ports ports;
     private final ControlCluster control;
+    private final Instant connectDeadline;
     private final Informer<Listed> catalog =
             new Informer<>(
                     stored -> Optional.of(new Listed(stored, VolumeBackup.read(stored.content()))));
@@ -103,6 +104,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
     private BackupLocationController(ReplicationControllers.Ports ports, ControlCluster control) {
         this.ports = ports;
         this.control = control;
+        connectDeadline = ports.clock().instant().plus(RESYNC);
     }
 
     public static Controller<ResourceKey> of(
@@ -224,7 +226,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                         .filter(condition ->
                                                 !condition.type().equals(CONTROL_BACKED_UP))
                                         .toList());
-            } else if (isStale()) {
+            } else if (awaitsMembers() || isStale()) {
                 delay = RETRY;
             } else if (status.accepted().equals(location.status().accepted())) {
                 // Otherwise the members get the location first, and that change starts the backup.
@@ -427,6 +429,14 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         });
         unseen.forEach((key, listed) -> writes.add(Write.delete(key, listed.stored().revision())));
         return writes;
+    }
+
+    /** A rollback of the disks shows only when a new leader connects to the members. */
+    private boolean awaitsMembers() {
+        return now().isBefore(connectDeadline)
+                && ports.allMembers()
+                        .anyMatch(member ->
+                                member.isReady() && !ports.members().isConnected(member.name()));
     }
 
     private boolean isStale() {

@@ -6,18 +6,28 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ticker;
 
 import dev.portolan.controller.Controller;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.policy.CopyAdmission;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.view.ApplicationViewReader;
 import dev.portolan.replication.view.PlacementVerdictCache;
@@ -30,6 +40,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The leader's controllers of volume replication. */
 public final class ReplicationControllers {
@@ -55,6 +66,25 @@ public final class ReplicationControllers {
 
         Optional<MemberCluster> member(ResourceKey key) {
             return get(key).map(stored -> MemberCluster.read(stored.content()));
+        }
+
+        List<StoredObject> list(ResourceType type, Namespace namespace) {
+            return store.list(type, namespace, ReadConsistency.LOCAL).items();
+        }
+
+        Stream<MemberCluster> allMembers() {
+            return list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
+                    .map(stored -> MemberCluster.read(stored.content()));
+        }
+
+        /** Signs a spec, and writes it to a member's VolumeGroup. */
+        void apply(ClusterName member, VolumeGroup.Spec spec, Term term) {
+            ResourceKey key = ApplicationViewReader.volumeGroupKey(GroupName.parse(spec.group()));
+            ObjectNode object = ObjectSkeleton.of("portolan.dev/v1alpha1", VolumeGroup.KIND, key);
+            String signature = ControlState.in(store).sign(member, spec.grant());
+            object.set(
+                    "spec", Json.tree(signature.isEmpty() ? spec : spec.withSignature(signature)));
+            members.apply(member, Document.wrap(object), term);
         }
 
         /**

@@ -1,25 +1,18 @@
 package dev.portolan.replication.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.EpochStore;
-import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect;
 import dev.portolan.replication.recovery.ReplicationEffect.RecordEvent;
-import dev.portolan.replication.view.ApplicationViewReader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,12 +119,8 @@ final class ReplicationEffectRunner {
     }
 
     private void applySpec(ReplicationEffect.ApplySpec apply, Term term) {
-        ResourceKey key = ApplicationViewReader.volumeGroupKey(apply.group());
-        ObjectNode object =
-                ObjectSkeleton.of(ResourceType.PORTOLAN_GROUP + "/v1alpha1", VolumeGroup.KIND, key);
-        object.set("spec", Json.tree(apply.spec()));
         try {
-            ports.members().apply(apply.member(), Document.wrap(object), term);
+            ports.apply(apply.member(), apply.spec(), term);
             // A primary's spec changes with every vote on its lease.
             LOG.atLevel(apply.spec().renewed() == 0 ? Level.INFO : Level.DEBUG)
                     .log(

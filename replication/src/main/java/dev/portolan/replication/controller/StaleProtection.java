@@ -1,8 +1,5 @@
 package dev.portolan.replication.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Comparators;
-
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
@@ -12,22 +9,20 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Condition;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.ExternalStorage;
+import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.model.volume.RecoveryOperation;
-import dev.portolan.model.volume.ReportedPrimary;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
@@ -39,7 +34,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -61,8 +55,9 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
             return;
         }
         if (event.object().key().equals(ControlState.KEY)) {
-            keysOf(ResourceType.PROTECTED_APPLICATIONS).forEach(enqueue);
-            primariesIn(Namespace.NONE).map(ReportedPrimary::application).forEach(enqueue);
+            ports.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)
+                    .forEach(stored -> enqueue.accept(stored.key()));
+            reports().map(GroupReport::application).forEach(enqueue);
         } else {
             enqueue.accept(event.object().key());
         }
@@ -75,12 +70,14 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
             return ReconcileResult.DONE;
         }
         failPendingOperations(key);
-        List<ReportedPrimary> primaries =
-                primariesIn(key.namespace())
-                        .filter(primary -> primary.application().equals(key))
-                        .toList();
+        Stream<GroupReport> reports =
+                reports()
+                        .filter(found ->
+                                found.application().equals(key) && found.isSignedBy(control));
+        List<GroupReport> primaries =
+                GroupReport.newest(reports).stream().filter(GroupReport::isOfPrimary).toList();
         List<String> obstacles = new ArrayList<>();
-        for (ReportedPrimary primary : primaries) {
+        for (GroupReport primary : primaries) {
             long request = primary.group().status().lease().request();
             if (request != 0 && request != primary.group().spec().renewed()) {
                 vote(primary, control).ifPresent(obstacles::add);
@@ -92,8 +89,7 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
         ports.get(key)
                 .ifPresent(stored -> {
                     ProtectedApplication application = ProtectedApplication.read(stored.content());
-                    ProtectedApplication.Status status =
-                            statusOf(application, primaries, obstacles);
+                    Status status = statusOf(application, primaries, obstacles);
                     if (!status.equals(application.status())) {
                         ports.update(stored, root -> root.set("status", Json.tree(status)));
                     }
@@ -107,11 +103,9 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
      * too few of them can have been sealed before the request. The members are therefore read after
      * it.
      */
-    private Optional<String> vote(ReportedPrimary primary, ControlState control) {
-        if (control.status()
-                .preview()
-                .filter(preview -> !mayHaveLeader(primary.member(), preview.blockers()))
-                .isEmpty()) {
+    private Optional<String> vote(GroupReport primary, ControlState control) {
+        if (control.status().preview().isEmpty()
+                || mayHaveLeader(primary.member(), control.blockers())) {
             return Optional.of("another control cluster may be alive");
         }
         VolumeGroup.Spec spec = primary.group().spec();
@@ -137,16 +131,11 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                         ? members()
                         : terms.witnesses().stream().map(VolumeGroup.Target::member).toList()) {
             try {
-                Optional<VolumeGroup> found =
-                        ports.members().get(other, key).map(VolumeGroup::read);
-                if (found.filter(
-                                group ->
-                                        Comparators.max(
-                                                                group.spec().epoch(),
-                                                                group.status().epochSeen())
-                                                        .compareTo(spec.epoch())
-                                                > 0)
-                        .isPresent()) {
+                Optional<GroupReport> found =
+                        ports.members()
+                                .get(other, key)
+                                .map(object -> new GroupReport(other, VolumeGroup.read(object)));
+                if (found.filter(report -> report.knowsEpochAfter(spec.epoch())).isPresent()) {
                     return Optional.of(other + " knows a later epoch");
                 }
                 if (found.isEmpty() && !terms.witnesses().isEmpty()) {
@@ -161,130 +150,99 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                     MessageText.list(unsure)
                             + " cannot confirm that no other member has taken over");
         }
-        ObjectNode object =
-                ObjectSkeleton.of(ResourceType.PORTOLAN_GROUP + "/v1alpha1", VolumeGroup.KIND, key);
-        object.set("spec", Json.tree(spec.withRenewed(status.lease().request())));
-        ports.members().apply(primary.member(), Document.wrap(object), term);
+        ports.apply(primary.member(), spec.withRenewed(status.lease().request()), term);
         return Optional.empty();
     }
 
-    /** Members can forge their leases, so the others count only if the primary's is unknown. */
+    /** Members can replay their leases, so the others count only if the primary's is unknown. */
     private static boolean mayHaveLeader(ClusterName primary, List<Blocker> blockers) {
         boolean isUnknown =
                 blockers.contains(new Blocker(primary, Blocker.Reason.Silent, ""))
                         || blockers.contains(new Blocker(primary, Blocker.Reason.NoLease, ""));
         return blockers.stream()
                 .filter(blocker -> isUnknown || blocker.member().equals(primary))
-                .map(Blocker::reason)
-                .anyMatch(
-                        Set.of(Blocker.Reason.OtherLeader, Blocker.Reason.LeaseNotExpired)
-                                ::contains);
+                .anyMatch(Blocker::suggestsLeader);
     }
 
     /**
      * The lost state may have run them. A second Restore would discard the writes since the first.
      */
     private void failPendingOperations(ResourceKey application) {
+        String message =
+                "the control cluster's state was rolled back, so this may have run already; request"
+                        + " it again if you still want it";
         for (StoredObject stored :
-                ports.store()
-                        .list(
-                                ResourceType.RECOVERY_OPERATIONS,
-                                application.namespace(),
-                                ReadConsistency.LOCAL)
-                        .items()) {
+                ports.list(ResourceType.RECOVERY_OPERATIONS, application.namespace())) {
             ObjectFields.tryRead(stored.content(), RecoveryOperation::read)
-                    .filter(operation ->
-                            operation.applicationKey().equals(application)
-                                    && operation.status().phase()
-                                            == RecoveryOperation.Phase.Pending)
-                    .map(operation ->
-                            operation
-                                    .status()
-                                    .failed(
-                                            "ControlRestored",
-                                            "the control cluster's state was rolled back, so this"
-                                                + " may have run already; request it again if you"
-                                                + " still want it",
-                                            ports.clock().instant()))
+                    .filter(operation -> operation.applicationKey().equals(application))
+                    .map(RecoveryOperation::status)
+                    .filter(status -> status.phase() == RecoveryOperation.Phase.Pending)
+                    .map(status -> status.failed("ControlRestored", message, now()))
                     .ifPresent(status ->
                             ports.update(stored, root -> root.set("status", Json.tree(status))));
         }
     }
 
-    private ProtectedApplication.Status statusOf(
-            ProtectedApplication application,
-            List<ReportedPrimary> primaries,
-            List<String> obstacles) {
-        ProtectedApplication.Status status = application.status();
-        List<Condition> conditions = status.conditions();
-        Instant now = ports.clock().instant();
-        for (ReportedPrimary primary : primaries) {
+    private Status statusOf(
+            ProtectedApplication application, List<GroupReport> primaries, List<String> obstacles) {
+        Status status = application.status();
+        for (GroupReport primary : primaries) {
             if (primary.isNewsTo(status)) {
-                // The lost state may have had a reason to leave the preferred member.
-                status =
-                        status.withPrimary(Optional.of(primary.member()))
-                                .withEpoch(primary.group().spec().epoch())
-                                .withTarget(Optional.empty())
-                                .withPrimaryClusterId(
-                                        ports.member(MemberCluster.key(primary.member()))
-                                                .map(member -> member.status().clusterId())
-                                                .orElse(""))
-                                .withRecoveries(
-                                        Optional.empty(),
-                                        status.lastRecovery(),
-                                        application
-                                                .spec()
-                                                .preferredMember()
-                                                .filter(preferred ->
-                                                        !preferred.equals(primary.member())));
-                if (primary.group().spec().mover().externalStorage().isPresent()) {
-                    conditions =
-                            Condition.of(
-                                            ExternalStorage.SUSPENDED,
-                                            false,
-                                            "OnPrimary",
-                                            "the workload may run on the primary",
-                                            now)
-                                    .mergeInto(conditions);
-                }
+                status = following(primary, status, application.spec().preferredMember());
             }
         }
-        String reason =
+        String reason = obstacles.isEmpty() ? "ControlPaused" : Status.AWAITS_RESUME;
+        String message =
                 obstacles.isEmpty()
                         ? "the control cluster is paused, so nothing fails over"
                         : "waits for the paused control cluster, which does not renew its lease: "
                                 + obstacles.getFirst();
-        conditions =
-                Condition.of(
-                                "Protected",
-                                false,
-                                obstacles.isEmpty()
-                                        ? "ControlPaused"
-                                        : ProtectedApplication.Status.AWAITS_RESUME,
-                                reason,
-                                now)
-                        .mergeInto(conditions);
         // The hold is recorded in the condition.
         return StaleVolumeCheck.isOnHold(status)
                 ? status
-                : status.withPhase(ProtectionPhase.Degraded.name(), reason)
-                        .withConditions(conditions);
+                : withFalse(status, Status.PROTECTED, reason, message)
+                        .withPhase(ProtectionPhase.Degraded.name(), message);
     }
 
-    private Stream<ReportedPrimary> primariesIn(Namespace namespace) {
-        return ReportedPrimary.in(ports.members(), members(), namespace).stream();
+    /**
+     * Suspends the failback: the lost state may have had a reason to leave the preferred member.
+     */
+    private Status following(GroupReport primary, Status before, Optional<ClusterName> preferred) {
+        ClusterName name = primary.member();
+        Optional<MemberCluster> member = ports.member(MemberCluster.key(name));
+        Status status =
+                before.withPrimary(Optional.of(name))
+                        .withEpoch(primary.epoch())
+                        .withTarget(Optional.empty())
+                        .withPrimaryClusterId(
+                                member.map(found -> found.status().clusterId()).orElse(""))
+                        .withRecovery(Optional.empty())
+                        .withFailbackSuspended(preferred.filter(other -> !other.equals(name)));
+        VolumeGroup.Spec spec = primary.group().spec();
+        String message = "the workload may run on the primary";
+        return spec.role() == VolumeGroup.Role.Primary && spec.mover().externalStorage().isPresent()
+                ? withFalse(status, ExternalStorage.SUSPENDED, "OnPrimary", message)
+                : status;
+    }
+
+    private Status withFalse(Status status, String condition, String reason, String message) {
+        return status.withConditions(
+                Condition.of(condition, false, reason, message, now())
+                        .mergeInto(status.conditions()));
+    }
+
+    private Instant now() {
+        return ports.clock().instant();
+    }
+
+    private Stream<GroupReport> reports() {
+        return GroupReport.in(ports.members(), members());
     }
 
     private List<ClusterName> members() {
-        return keysOf(ResourceType.MEMBER_CLUSTERS)
-                .flatMap(key -> ports.member(key).stream())
+        return ports.allMembers()
                 .filter(member -> !member.lacksApi(VolumeGroup.API))
                 .map(MemberCluster::name)
                 .toList();
-    }
-
-    private Stream<ResourceKey> keysOf(ResourceType type) {
-        return ports.store().list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
-                .map(StoredObject::key);
     }
 }

@@ -46,7 +46,7 @@ final class EpochResync {
                             "the control cluster was restored from a backup: waiting for "
                                     + unreachable.get()
                                     + " to report the last primary; if that member is permanently"
-                                    + " lost, delete its MemberCluster"));
+                                    + " lost or forges its report, delete its MemberCluster"));
         }
         Optional<Spec> newestSpec =
                 state.group().volumeGroups().values().stream()
@@ -76,7 +76,7 @@ final class EpochResync {
         return state.group().volumeGroups().values().stream()
                 .map(VolumeGroup::spec)
                 .filter(spec ->
-                        grant.cause() instanceof GrantCause.First
+                        grant.cause().original() instanceof GrantCause.First
                                 && spec.epoch().equals(grant.epoch()))
                 .flatMap(spec -> spec.primary().stream())
                 .filter(primary -> !primary.equals(grant.primary()))

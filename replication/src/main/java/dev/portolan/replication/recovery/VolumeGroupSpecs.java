@@ -169,7 +169,8 @@ final class VolumeGroupSpecs {
                 (isPrimary || moveIsDue)
                         ? TrialRequest.tokenFor(context.view(), grant, member)
                         : "",
-                isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty());
+                isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty(),
+                group.volumeGroupOn(member).map(found -> found.spec().signature()).orElse(""));
     }
 
     /** A member that the workload's policy may not use keeps the hooks that it has. */

@@ -23,9 +23,11 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -71,6 +73,9 @@ public final class ApplicationViewReader {
      * The most applications that fail over in order. Each of them reads and sorts all the others.
      */
     private static final int MAX_COHORT = 64;
+
+    /** Bounds the log entries with which a group catches up with a member's report. */
+    private static final int MAX_LOST_EPOCHS = 10_000;
 
     private static final PlacePermission WITHOUT_POLICY =
             new PlacePermission(false, Set.of(), "no such policy exists");
@@ -443,7 +448,13 @@ public final class ApplicationViewReader {
         Optional<ObservedLease> lease = leaseOf(name);
         Optional<Grant> grantWithoutLease =
                 lease.isEmpty() ? epochs.current(name) : Optional.empty();
-        boolean queryAllMembers = grantWithoutLease.filter(Grant::isRestored).isPresent();
+        ControlState control = ControlState.in(store);
+        // Even a first grant may be the second, if a resume has not heard every member.
+        boolean queryAllMembers =
+                grantWithoutLease
+                        .filter(found ->
+                                found.isRestored() || !control.status().unheard().isEmpty())
+                        .isPresent();
         Set<ClusterName> skipped = new HashSet<>();
         if (lease.isPresent()) {
             skipped.addAll(fetcher.recentlyWithoutObject(name));
@@ -470,8 +481,35 @@ public final class ApplicationViewReader {
                 lease.isEmpty() && grantWithoutLease.isEmpty()
                         ? Optional.empty()
                         : epochs.current(name);
+        Set<ClusterName> reachable = new HashSet<>(responses.reachable());
+        responses
+                .volumeGroups()
+                .forEach((member, group) -> {
+                    if (grant.isPresent()
+                            && isForged(new GroupReport(member, group), grant.get(), control)) {
+                        reachable.remove(member);
+                    }
+                });
         return new GroupView(
-                name, claims, grant, lease, responses.reachable(), responses.volumeGroups());
+                name,
+                claims,
+                queryAllMembers ? grant.map(Grant::restored) : grant,
+                lease,
+                reachable,
+                Maps.filterKeys(responses.volumeGroups(), reachable::contains));
+    }
+
+    /** Only a signed report may overrule a restored grant. Any other counts as no answer. */
+    private static boolean isForged(GroupReport report, Grant grant, ControlState control) {
+        boolean contradicts =
+                report.knowsEpochAfter(grant.epoch())
+                        || (report.epoch().equals(grant.epoch())
+                                && !report.group()
+                                        .spec()
+                                        .primary()
+                                        .equals(Optional.of(grant.primary())));
+        return report.knowsEpochAfter(new Epoch(grant.epoch().value() + MAX_LOST_EPOCHS))
+                || (grant.isRestored() && contradicts && !report.isSignedBy(control));
     }
 
     /**

@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests backups with real agents and controllers, and SeaweedFS as the bucket. */
 @Timeout(180)
@@ -423,6 +424,23 @@ class BackupIT {
                 .untilAsserted(() ->
                         assertThat(federation.events())
                                 .contains("BucketSlow: the backup took more than 90 s"));
+    }
+
+    @Test
+    void aNewLeaderBacksUpOnlyAfterTheMembersCouldShowARollback() {
+        federation.stopLeader();
+        var archives = new AtomicInteger();
+        federation.beforeArchive(archives::incrementAndGet);
+        federation.member("fra").setReachable(false);
+        federation.editSpec(
+                BackupLocation.key("first"),
+                spec -> spec.withObject("/controlCluster").put("interval", "1s"));
+        federation.startLeader(9);
+        await().during(Duration.ofSeconds(3)).until(() -> archives.get() == 0);
+
+        federation.member("fra").setReachable(true);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> archives.get() > 0);
     }
 
     private void putSecondLocation(S3Bucket s3, BreakingProxy proxy) {

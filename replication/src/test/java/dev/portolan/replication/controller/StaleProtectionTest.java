@@ -80,6 +80,7 @@ final class StaleProtectionTest {
         put(
                 AMS,
                 VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Primary, List.of("data"), EPOCH)
+                        .withPrimary(Optional.of(AMS))
                         .withLease(Optional.of(terms)));
         ams.updateStatus(
                 GROUP,

@@ -27,6 +27,7 @@ spec:
               description: The administrator's requests.
               properties:
                 paused: {type: boolean, description: "Stops changes to workloads in all members. If a stale control cluster refuses to resume, it sets this field again."}
+                preview: {type: boolean, description: Asks for status.preview.changes. The leader resets it when it is done.}
                 overrule:
                   type: array
                   description: The members whose blockers do not count in this attempt to resume.
@@ -59,11 +60,11 @@ spec:
                         required: [member, reason]
                         properties:
                           member: {type: string, description: The member cluster.}
-                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, UnknownApplication, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
+                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
                           application: {type: string, description: The ProtectedApplication that it concerns.}
                     changes:
                       type: array
-                      description: "Up to 500 effects on copies, the most disruptive first."
+                      description: "Up to 500 effects on copies as of the last request, the most disruptive first."
                       items:
                         type: object
                         required: [action, member]
@@ -83,6 +84,11 @@ spec:
                       id: {type: string, description: The holder of the leader's Lease in the members.}
                       term: {type: integer, format: int64, description: "Its term, with the offset."}
                       revision: {type: integer, format: int64, description: The latest revision that it has announced to the members.}
+                signingKey: {type: string, description: The secret that signs the leader's Leases and the grants in VolumeGroups. No member may learn it.}
+                unheard:
+                  type: array
+                  description: The overruled members that may run protected applications of a lost state. New protection waits for their answer.
+                  items: {type: string}
                 notTakenOver:
                   type: object
                   description: The reason for each copy that the last take-over left out.

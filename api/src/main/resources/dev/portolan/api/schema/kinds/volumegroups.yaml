@@ -125,6 +125,7 @@ spec:
                     skipOwners: {type: boolean, description: Whether a restore leaves the owners of files to the storage.}
                     bytesPerSecond: {type: integer, format: int64, minimum: 0, description: The limit for the transfers to each replica; zero for none.}
                     snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], description: The way in which the primary takes snapshots.}
+                signature: {type: string, description: Proves to a restored control cluster that its federation has granted this epoch to this primary.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
                 lease:
                   type: object

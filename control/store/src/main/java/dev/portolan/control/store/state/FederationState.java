@@ -118,8 +118,7 @@ public final class FederationState implements StoreState {
      */
     public StateTransition apply(StoreCommand command) {
         return switch (command) {
-            case StoreCommand.Transact transact ->
-                    RestoredState.distrustGrantsIfStale(TransactionHandler.apply(this, transact));
+            case StoreCommand.Transact transact -> RestoredState.transact(this, transact);
             case StoreCommand.CommitPlan plan -> PlanCommandHandler.apply(this, plan.commit());
             case StoreCommand.RaiseEpoch raise -> EpochCommandHandler.apply(this, raise);
             case StoreCommand.AcquireLease acquire -> LeaseCommandHandler.apply(this, acquire);
@@ -216,7 +215,9 @@ public final class FederationState implements StoreState {
 
     @Override
     public Optional<List<WatchEvent>> changesAfter(Revision from) {
-        return history.covers(from) ? Optional.of(history.eventsAfter(from)) : Optional.empty();
+        return from.isAfter(revision) || history.covers(from)
+                ? Optional.of(history.eventsAfter(from))
+                : Optional.empty();
     }
 
     /** Returns the oldest revision from which a watch can start. */
@@ -344,7 +345,7 @@ public final class FederationState implements StoreState {
         return with(term, history, grants, changedLeases, sessions, config);
     }
 
-    private FederationState with(ClientSessions newSessions) {
+    FederationState with(ClientSessions newSessions) {
         return with(term, history, grants, leases, newSessions, config);
     }
 

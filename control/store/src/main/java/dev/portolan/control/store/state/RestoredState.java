@@ -112,16 +112,22 @@ public final class RestoredState {
      * backup must not keep Secrets that were deleted, or have been encrypted since.
      */
     public static FederationState withoutOldVersions(FederationState state) {
+        return copy(state, state.revision(), WatchHistory.startingAt(state.revision()))
+                .with(state.sessions().withoutResults(0));
+    }
+
+    private static FederationState copy(
+            FederationState state, Revision revision, WatchHistory history) {
         return new FederationState(
-                state.revision(),
+                revision,
                 state.term(),
                 state.objects(),
-                WatchHistory.startingAt(state.revision()),
+                history,
                 state.ledger(),
                 state.usage(),
                 state.grants(),
                 state.leases(),
-                state.sessions().withoutResults(0),
+                state.sessions(),
                 state.config());
     }
 
@@ -150,13 +156,16 @@ public final class RestoredState {
     }
 
     /**
-     * Treats the volume grants as {@link #from} does, if a transaction has marked the state as
-     * stale.
+     * Applies a transaction. If it marks the state as stale, the revision first jumps past those of
+     * the lost state, whose age is unknown, and the volume grants are treated as in {@link #from}.
      */
-    static StateTransition distrustGrantsIfStale(StateTransition transition) {
+    static StateTransition transact(FederationState state, StoreCommand.Transact transact) {
+        StateTransition transition = TransactionHandler.apply(state, transact);
         if (transition.events().stream().noneMatch(RestoredState::marksStale)) {
             return transition;
         }
+        Revision jumped = advance(state.revision(), MAX_JUMPS * COUNTER_JUMP);
+        transition = TransactionHandler.apply(copy(state, jumped, state.history()), transact);
         FederationState next = transition.next();
         List<WatchEvent> events = new ArrayList<>(transition.events());
         for (Grant grant : transition.next().grants().values()) {

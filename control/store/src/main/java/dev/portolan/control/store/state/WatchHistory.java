@@ -72,8 +72,9 @@ record WatchHistory(SequenceWindow<Change> changes, Revision compactedRevision, 
                 : new WatchHistory(retained, new Revision(compactedUpTo), bytesLeft);
     }
 
+    /** Returns false also for a revision that was skipped, which only a lost state has had. */
     boolean covers(Revision from) {
-        return from.compareTo(compactedRevision) >= 0;
+        return from.equals(compactedRevision) || changes.get(from.value()).isPresent();
     }
 
     List<WatchEvent> eventsAfter(Revision from) {

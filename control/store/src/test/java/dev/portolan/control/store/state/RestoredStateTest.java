@@ -280,7 +280,7 @@ class RestoredStateTest {
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void aStateThatIsFoundStaleDistrustsItsGrants(long seed) {
+    void aStateThatIsFoundStaleDistrustsItsGrantsAndSkipsTheLostRevisions(long seed) {
         Write mark =
                 ControlState.INITIAL
                         .asStale(ControlState.Cause.Overtaken, 1)
@@ -291,5 +291,7 @@ class RestoredStateTest {
                         .next();
 
         assertThat(stale.grants().values()).allMatch(Grant::isRestored);
+        assertThat(stale.revision().value()).isGreaterThan(1L << 30);
+        assertThat(stale.changesAfter(new Revision(1L << 20))).as("a lost revision").isEmpty();
     }
 }

@@ -1,0 +1,262 @@
+package dev.portolan.chaos.federation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.chaos.federation.Act.Apply;
+import dev.portolan.chaos.federation.Act.BackUp;
+import dev.portolan.chaos.federation.Act.Delete;
+import dev.portolan.chaos.federation.Act.Edit;
+import dev.portolan.chaos.federation.Act.Outage;
+import dev.portolan.chaos.federation.Act.Recover;
+import dev.portolan.chaos.federation.Act.Restore;
+import dev.portolan.chaos.federation.Act.Resume;
+import dev.portolan.chaos.federation.Act.Wait;
+import dev.portolan.chaos.federation.VirtualMember.Fault;
+import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.ControlState.Blocker;
+import dev.portolan.model.cluster.ControlState.Blocker.Reason;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Stories of a paused or stale control cluster. The protected application starts in alpha. */
+final class PauseStoriesTest {
+    private static final Act WATCH = new Wait(45);
+
+    private VirtualFederation federation;
+    private VirtualMember alpha;
+    private VirtualMember beta;
+    private VirtualMember gamma;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        federation = new VirtualFederation(1, directory);
+        alpha = federation.members.get(0);
+        beta = federation.members.get(1);
+        gamma = federation.members.get(2);
+    }
+
+    @Test
+    void aRemovedReplicaMayHaveTakenOver() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new BackUp(),
+                new Outage("alpha", Fault.ISOLATED, 70),
+                new Outage("beta", Fault.ISOLATED, 70),
+                new Recover(RecoveryOperation.Type.Failover, "gamma"),
+                new Wait(60));
+        assertThat(protection().primary()).as(protection().reason()).contains(gamma.name);
+
+        federation.play(
+                new Outage("gamma", Fault.POWER_OFF, 600),
+                new Restore(0),
+                new Delete(MemberCluster.key(gamma.name)),
+                new Wait(90));
+
+        assertThat(control().blockers())
+                .contains(
+                        new Blocker(gamma.name, Reason.NotJoined, ""),
+                        new Blocker(gamma.name, Reason.PrimaryUnconfirmed, "shop/orders"));
+    }
+
+    @Test
+    @Tag("long")
+    void newProtectionWaitsForAnOverruledMember() {
+        federation.play(
+                new BackUp(),
+                new Outage("beta", Fault.CUT_FROM_CONTROL, 100),
+                new Outage("gamma", Fault.CUT_FROM_CONTROL, 100),
+                WATCH,
+                new Apply("orders"),
+                WATCH);
+        assertThat(federation.agents.writers()).containsExactly(alpha.name);
+        federation.play(new Outage("alpha", Fault.ISOLATED, 200), new Restore(0), WATCH);
+        overrule(alpha);
+
+        federation.play(new Apply("orders"), WATCH);
+        assertThat(protection().reason()).contains("waiting for alpha");
+
+        federation.play(new Wait(240));
+        assertThat(federation.agents.writers()).containsExactly(alpha.name);
+        assertThat(control().status().unheard()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"Relocate, 0, Secondary", "Relocate, 1, Candidate", "Failover, 1, Candidate"})
+    void aRestoreInTheMiddleOfAMoveNeedsNoOverruling(
+            RecoveryOperation.Type type, int member, String role) {
+        federation.play(new Apply("orders"), WATCH, new BackUp(), new Recover(type, "beta"));
+        for (int step = 0;
+                !volumeGroup(federation.members.get(member))
+                        .content()
+                        .text("spec", "role")
+                        .equals(role);
+                step++) {
+            assertThat(step).isLessThan(1000);
+            federation.advance(FederationClock.STEP);
+        }
+
+        federation.play(new Restore(0), new Resume());
+
+        assertThat(control().isPaused()).isFalse();
+        new Convergence(federation).check(List.of());
+    }
+
+    @Test
+    void aForgedGrantMovesNothing() {
+        federation.play(new Apply("orders"), WATCH, new BackUp(), new Restore(0));
+        gamma.update(
+                volumeGroup(gamma),
+                root ->
+                        root.withObject("/spec")
+                                .put("epoch", 9)
+                                .put("primary", "gamma")
+                                .put("role", "Candidate"));
+        federation.play(WATCH);
+        assertThat(control().blockers())
+                .contains(new Blocker(gamma.name, Reason.Unsigned, "shop/orders"));
+
+        overrule(alpha, gamma);
+        federation.play(new Wait(10));
+
+        assertThat(protection().primary()).contains(alpha.name);
+        assertThat(protection().reason()).contains("waiting for gamma");
+    }
+
+    @Test
+    void aForgedLeaseNeitherLastsNorRaisesTheTerm() {
+        federation.play(new BackUp(), new Restore(0));
+        editLease(alpha, root -> root.withObject("/spec").put("leaseDurationSeconds", 1 << 30));
+        editLease(
+                beta,
+                root ->
+                        root.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.TERM, "9999999999"));
+        federation.play(WATCH);
+        assertThat(control().blockers()).extracting(Blocker::reason).containsOnly(Reason.NoLease);
+
+        overrule(alpha, beta);
+
+        assertThat(control().status().resumeTerm()).isLessThan(1L << 22);
+    }
+
+    @Test
+    void aLeaseThatCannotBeRenewedProvesNothing() {
+        admit(
+                "validatingadmissionpolicies",
+                "ValidatingAdmissionPolicy",
+                """
+                {"validations": [{"expression": "false"}], "matchConstraints": {"resourceRules":
+                  [{"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["UPDATE"], "resources": ["leases"]}]}}
+                """);
+        admit(
+                "validatingadmissionpolicybindings",
+                "ValidatingAdmissionPolicyBinding",
+                """
+                {"policyName": "frozen", "validationActions": ["Deny"]}
+                """);
+
+        federation.play(new BackUp(), new Restore(0), WATCH);
+
+        assertThat(control().blockers())
+                .containsExactly(new Blocker(alpha.name, Reason.NoLease, ""));
+    }
+
+    @Test
+    void aStaleControlClusterWithdrawsTheEndpointsOfALostMember() {
+        var slice =
+                new ResourceKey(
+                        ResourceType.ENDPOINT_SLICES, Manifests.APPS, "portolan-import-web.gamma");
+        for (VirtualMember member : federation.members) {
+            federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));
+        }
+        federation.play(new Apply("web"), WATCH, new BackUp());
+        assertThat(alpha.get(slice)).isPresent();
+
+        federation.play(new Restore(0), new Outage("gamma", Fault.POWER_OFF, 600), new Wait(60));
+
+        assertThat(control().isStale()).isTrue();
+        assertThat(alpha.get(slice).stream())
+                .noneMatch(
+                        found -> found.content().node().findValuesAsText("ready").contains("true"));
+    }
+
+    @Test
+    void aRequestedPauseNeitherStopsNorFailsOverAProtectedWorkload() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new Act.Pause(),
+                new Edit(Manifests.workload("orders"), "/spec/replicas", "0"),
+                new Wait(10));
+        assertThat(LossChecks.runningPods(List.of(alpha), "orders")).isOne();
+
+        federation.play(new Outage("alpha", Fault.POWER_OFF, 600), new Wait(100));
+        assertThat(federation.agents.writers()).isEmpty();
+        assertThat(protection().reason()).contains("is paused");
+
+        federation.play(new Resume(), new Wait(60));
+        assertThat(federation.agents.writers()).hasSize(1);
+    }
+
+    private void overrule(VirtualMember... members) {
+        federation.operator.request(
+                "overrule", List.of(members).stream().map(member -> member.name).toList());
+        federation.play(new Resume());
+        assertThat(control().blockers()).isEmpty();
+    }
+
+    private void admit(String resource, String kind, String spec) {
+        String version = "admissionregistration.k8s.io/v1";
+        Document object =
+                Document.parse("{\"spec\": " + spec + "}")
+                        .edit(root ->
+                                root.put("apiVersion", version)
+                                        .put("kind", kind)
+                                        .putObject("metadata")
+                                        .put("name", "frozen"));
+        URI path = URI.create("/apis/" + version + "/" + resource);
+        assertThat(alpha.api.send("POST", path, "", "application/json", object.toJson()).code())
+                .isEqualTo(201);
+    }
+
+    private static void editLease(VirtualMember member, Consumer<ObjectNode> edit) {
+        member.list(ResourceType.LEASES).stream()
+                .filter(lease -> lease.key().name().startsWith("portolan-leader"))
+                .forEach(lease -> member.update(lease, edit));
+    }
+
+    private static StoredObject volumeGroup(VirtualMember member) {
+        return member.list(ResourceType.VOLUME_GROUPS).getFirst();
+    }
+
+    private ControlState control() {
+        return federation.leader().control();
+    }
+
+    private ProtectedApplication.Status protection() {
+        return ProtectedApplication.read(federation.operator.get(Manifests.PROTECTED).orElseThrow())
+                .status();
+    }
+}
