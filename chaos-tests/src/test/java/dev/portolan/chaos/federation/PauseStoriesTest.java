@@ -41,6 +41,9 @@ import java.util.function.Consumer;
 /** Stories of a paused or stale control cluster. The protected application starts in alpha. */
 final class PauseStoriesTest {
     private static final Act WATCH = new Wait(45);
+    private static final ResourceKey SLICE =
+            new ResourceKey(
+                    ResourceType.ENDPOINT_SLICES, Manifests.APPS, "portolan-import-web.gamma");
 
     private VirtualFederation federation;
     private VirtualMember alpha;
@@ -185,19 +188,12 @@ final class PauseStoriesTest {
 
     @Test
     void aStaleControlClusterWithdrawsTheEndpointsOfALostMember() {
-        var slice =
-                new ResourceKey(
-                        ResourceType.ENDPOINT_SLICES, Manifests.APPS, "portolan-import-web.gamma");
-        for (VirtualMember member : federation.members) {
-            federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));
-        }
-        federation.play(new Apply("web"), WATCH, new BackUp());
-        assertThat(alpha.get(slice)).isPresent();
+        exportAndBackUp();
 
         federation.play(new Restore(0), new Outage("gamma", Fault.POWER_OFF, 600), new Wait(60));
 
         assertThat(control().isStale()).isTrue();
-        assertThat(alpha.get(slice).stream())
+        assertThat(alpha.get(SLICE).stream())
                 .noneMatch(
                         found -> found.content().node().findValuesAsText("ready").contains("true"));
     }
@@ -218,6 +214,29 @@ final class PauseStoriesTest {
 
         federation.play(new Resume(), new Wait(60));
         assertThat(federation.agents.writers()).hasSize(1);
+    }
+
+    @Test
+    void aStaleControlClusterDeliversNoEndpointsFromItsBackup() {
+        exportAndBackUp();
+        federation.play(new Edit(Manifests.workload("web"), "/spec/replicas", "6"), WATCH);
+        StoredObject current = alpha.get(SLICE).orElseThrow();
+
+        federation.play(
+                new Outage("beta", Fault.CUT_FROM_CONTROL, 600),
+                new Outage("gamma", Fault.CUT_FROM_CONTROL, 600),
+                new Restore(0),
+                new Wait(60));
+
+        assertThat(alpha.get(SLICE)).contains(current);
+    }
+
+    private void exportAndBackUp() {
+        for (VirtualMember member : federation.members) {
+            federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));
+        }
+        federation.play(new Apply("web"), WATCH, new BackUp());
+        assertThat(alpha.get(SLICE)).isPresent();
     }
 
     private void overrule(VirtualMember... members) {

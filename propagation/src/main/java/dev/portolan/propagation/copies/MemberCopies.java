@@ -8,6 +8,7 @@ import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.connect.WriteAuthority.Request;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -143,10 +144,21 @@ final class MemberCopies {
     private static boolean isWritable(FederationSnapshot snapshot, MemberView view) {
         return view.health().acceptsWrites()
                 && view.observed()
-                && (!isStale(snapshot)
-                        || PauseGate.leadsAlone(snapshot.intents().control(), view.member()))
+                && (!isStale(snapshot) || knowsEndpoints(snapshot, view.member()))
                 && view.derivedObjects().isPresent()
                 && snapshot.members().containsKey(view.member());
+    }
+
+    /**
+     * Of a member that may serve but does not answer, a stale state has only outdated endpoints.
+     */
+    private static boolean knowsEndpoints(FederationSnapshot snapshot, ClusterName member) {
+        ControlState control = snapshot.intents().control();
+        return PauseGate.leadsAlone(control, member)
+                && control.blockers().stream()
+                        .filter(blocker -> blocker.reason() == ControlState.Blocker.Reason.Silent)
+                        .flatMap(blocker -> snapshot.members().find(blocker.member()).stream())
+                        .allMatch(silent -> silent.cluster().lostSince().isPresent());
     }
 
     private static boolean isStale(FederationSnapshot snapshot) {

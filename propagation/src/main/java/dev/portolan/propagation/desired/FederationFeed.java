@@ -38,6 +38,12 @@ public final class FederationFeed {
         return listeners.add(listener);
     }
 
+    /** Sends one object's key to a listener whenever a snapshot has another version of it. */
+    public ResourceStore.Subscription subscribe(ResourceKey key, Consumer<ResourceKey> listener) {
+        return subscribe(
+                change -> Optional.of(key).filter(change.objects()::contains).ifPresent(listener));
+    }
+
     /**
      * Returns the controller that fills the feeds.
      *

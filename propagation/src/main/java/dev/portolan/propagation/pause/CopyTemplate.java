@@ -18,6 +18,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
@@ -40,11 +41,10 @@ public final class CopyTemplate {
 
     /** Returns true if a copy was made from a revision that a stale state lacks. */
     static boolean isNewer(Document copy, ControlState control) {
+        long revision = ManagedMetadata.revision(copy).orElse(Revision.ZERO).value();
         return control.status()
                 .stale()
-                .flatMap(stale ->
-                        ManagedMetadata.revision(copy)
-                                .filter(revision -> revision.value() > stale.knownRevision()))
+                .filter(stale -> revision > stale.knownRevision())
                 .isPresent();
     }
 
@@ -55,21 +55,13 @@ public final class CopyTemplate {
             return Optional.of("has been created meanwhile");
         }
         // The revision is of no use here, because a change of the status raises it.
-        boolean isEdited =
-                template.items("metadata", "managedFields").stream()
-                        .filter(entry ->
-                                entry.has("time")
-                                        && !entry.path("subresource").asText().equals("status")
-                                        && !entry.path("manager")
-                                                .asText()
-                                                .equals(TemplateWriter.FIELD_MANAGER))
-                        .map(entry -> entry.path("time").asText())
-                        .anyMatch(time ->
-                                stale.since()
-                                        .filter(since -> time.compareTo(since.toString()) >= 0)
-                                        .isPresent());
-        if (isEdited) {
-            return Optional.of("was edited during the pause");
+        for (JsonNode entry : template.items("metadata", "managedFields")) {
+            String time = entry.path("time").asText();
+            if (stale.since().filter(since -> time.compareTo(since.toString()) >= 0).isPresent()
+                    && !entry.path("subresource").asText().equals("status")
+                    && !entry.path("manager").asText().equals(TemplateWriter.FIELD_MANAGER)) {
+                return Optional.of("was edited during the pause");
+            }
         }
         long knownTerm =
                 control.status().leaders().stream()

@@ -24,6 +24,7 @@ import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -88,13 +89,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
 
     @Override
     public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
-        return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            if (change.objects().contains(ControlState.KEY)) {
-                                enqueue.accept(ControlState.KEY);
-                            }
-                        }));
+        return List.of(leader.feed().subscribe(ControlState.KEY, enqueue));
     }
 
     @Override
@@ -102,13 +97,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         return leader.withSnapshot(snapshot -> {
             ControlState control = snapshot.intents().control();
             ControlState next = decide(control, snapshot);
+            Write write = next.replacing(snapshot.objects().find(key), leader.clock().instant());
             if (!next.equals(control)
-                    && leader.store()
-                                    .write(
-                                            next.replacing(
-                                                    snapshot.objects().find(key),
-                                                    leader.clock().instant()))
-                            instanceof WriteOutcome.Written
+                    && leader.store().write(write) instanceof WriteOutcome.Written
                     && !next.cause().equals(control.cause())) {
                 LOG.info(
                         "event=control-resumed term={} overruled={}",
@@ -123,17 +114,14 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
 
     private ControlState decide(ControlState control, FederationSnapshot snapshot) {
         List<Blocker> blockers = control.isStale() ? blockers(snapshot) : List.of();
+        List<Blocker> listed = blockers.stream().limit(ResumePreview.MAX_LISTED).toList();
         Preview last = control.status().preview().orElse(Preview.EMPTY);
         // Planning every copy is costly, so it needs a request.
         boolean plans = control.spec().preview() || (control.isStale() && !control.spec().paused());
         Optional<Preview> preview =
                 control.cause()
                         .map(_ -> plans ? ResumePreview.of(leader, snapshot) : last)
-                        .map(found ->
-                                found.withBlockers(
-                                        blockers.stream()
-                                                .limit(ResumePreview.MAX_LISTED)
-                                                .toList()));
+                        .map(found -> found.withBlockers(listed));
         var shown =
                 new ControlState(
                         control.spec().withPreview(false),

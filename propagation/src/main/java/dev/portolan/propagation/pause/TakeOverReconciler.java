@@ -17,6 +17,7 @@ import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -60,14 +62,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
 
     @Override
     public List<ResourceStore.Subscription> subscribe(Consumer<ResourceKey> enqueue) {
-        return List.of(
-                leader.feed()
-                        .subscribe(change -> {
-                            if (change.changes(
-                                    snapshot -> snapshot.intents().control().spec().takeOver())) {
-                                enqueue.accept(ControlState.KEY);
-                            }
-                        }));
+        return List.of(leader.feed().subscribe(ControlState.KEY, enqueue));
     }
 
     @Override
@@ -93,12 +88,9 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                 new TreeMap<>(Maps.toMap(names, _ -> "has no copy in a member that answers"));
         refusals.remove(ControlState.ALL);
         // Claims and configuration sort before the workloads that need them.
-        for (ResourceKey key :
-                views.stream()
-                        .flatMap(view -> view.managedObjects().keySet().stream())
-                        .distinct()
-                        .sorted()
-                        .toList()) {
+        Set<ResourceKey> keys = new TreeSet<>();
+        views.forEach(view -> keys.addAll(view.managedObjects().keySet()));
+        for (ResourceKey key : keys) {
             if (names.contains(ControlState.ALL) || names.contains(key.toString())) {
                 refusals.remove(key.toString());
                 takeOver(key, names.contains(key.toString()), views, snapshot)
@@ -124,12 +116,8 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         Set<ResourceType> answered =
                 Sets.union(view.facts().syncedTypes(), view.facts().unwatchableTypes().keySet());
         return answered.containsAll(snapshot.intents().types())
-                && answered.containsAll(
-                        List.of(
-                                ResourceType.CONFIG_MAPS,
-                                ResourceType.SECRETS,
-                                ResourceType.SERVICE_ACCOUNTS,
-                                ResourceType.VOLUME_CLAIMS));
+                && answered.containsAll(Placement.CONFIGURATION_TYPES)
+                && answered.contains(ResourceType.VOLUME_CLAIMS);
     }
 
     /** Returns the reason if an object should be taken over, and cannot be. */
