@@ -13,6 +13,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.access.UserInfo;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
@@ -23,6 +24,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.CustomKind;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,11 +52,6 @@ final class PolicyAuthorizer {
     PolicyAuthorizer(RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
         this.rbacAuthorizer = rbacAuthorizer;
         this.objectLister = objectLister;
-    }
-
-    static boolean isPolicy(ResourceType type) {
-        return type.equals(ResourceType.PLACEMENT_POLICIES)
-                || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
     }
 
     /**
@@ -189,6 +186,14 @@ final class PolicyAuthorizer {
     }
 
     private void requireIfSelected(ObjectWrite write, AccessRequest.Resource bypassPermission) {
+        Document object = write.object();
+        ResourceKey placement =
+                Placement.key(
+                        new WorkloadRef(
+                                object.apiVersion(),
+                                object.kind(),
+                                object.namespace(),
+                                object.name()));
         List<Document> policies =
                 new ArrayList<>(
                         objectLister.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));
@@ -205,11 +210,21 @@ final class PolicyAuthorizer {
                         policy.kind() + " " + policy.name() + " propagates it to member clusters");
             }
         }
+        // Its copies follow it even if this or an earlier write has deselected it.
+        if (objectLister
+                .find(placement.type(), placement.namespace(), placement.name())
+                .isPresent()) {
+            rbacAuthorizer.require(
+                    write.caller(),
+                    bypassPermission,
+                    write.key(),
+                    "member clusters have copies of it");
+        }
     }
 
     /**
      * Requires permission to propagate each selected kind. This also applies to replacing or
-     * deleting a policy, which stops the updates of the propagated objects, such as a ResourceQuota
+     * deleting a policy, which keeps the selected objects from new members, such as a ResourceQuota
      * that limits the caller.
      */
     void checkSelectors(UserIdentity caller, ResourceKey key, Document policy) {

@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.SecretReference;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -128,7 +129,7 @@ public final class WriteAuthorizer {
         if (OverridePolicy.isType(write.type())) {
             return policyAuthorizer.authorizeOverrides(write);
         }
-        return PolicyAuthorizer.isPolicy(write.type())
+        return PlacementPolicy.isType(write.type())
                 ? policyAuthorizer.authorize(write, warnings)
                 : policyAuthorizer.authorizeGrant(write);
     }
@@ -159,7 +160,7 @@ public final class WriteAuthorizer {
 
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
         checkSystemTypeAndNamespace(caller, key);
-        if (PolicyAuthorizer.isPolicy(key.type()) || OverridePolicy.isType(key.type())) {
+        if (PlacementPolicy.isType(key.type()) || OverridePolicy.isType(key.type())) {
             policyAuthorizer.checkSelectors(caller, key, object);
         }
     }

@@ -1,7 +1,5 @@
 package dev.portolan.api.admission;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 
@@ -14,23 +12,26 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ExpressionCostException;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.OverrideRule;
+import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.CustomKind;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -43,17 +44,13 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
     private static final long MAX_COST = 200_000;
 
     private static final int PLACEMENT_COST = 20;
-
-    /** The decoded policies, by the identity of their documents; empty if one is invalid. */
-    private static final Cache<Document, Optional<PlacementPolicy>> POLICIES =
-            CacheBuilder.newBuilder().weakKeys().build();
+    private static final int BYTES_PER_UNIT = 10;
 
     private enum Effect {
-        DESELECTED(
-                "no policy would select %s any more; the copies stay as they are, without updates"
-                        + " or failover"),
+        DESELECTED("no policy would select %s any more; the copies stay where they are"),
         EXCLUDED("this takes %s out of members that are no longer allowed"),
         REDUCED("this reduces the copies of %s"),
+        OVERRIDES_LOST("this takes overrides from %s; pods may restart"),
         UNMANAGED("%s would no longer be managed in this member"),
         DELETED("this deletes %s in the members");
 
@@ -87,168 +84,142 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
-        if (isPolicy(input) && !input.keeps("spec")) {
-            return Review.allowedWithWarnings(
-                    decode(input.object())
-                            .map(policy -> new Survey(input, kinds).ofPolicy(Optional.of(policy)))
-                            .orElse(List.of()));
-        }
-        if (input.hasType(ResourceType.MEMBER_CLUSTERS)
-                && !(input.keeps("spec") && input.keeps("metadata", "labels"))) {
-            // ModelDecodingCheck reports an invalid member.
-            return Review.allowedWithWarnings(
-                    input.oldObject()
-                            .flatMap(RemovalWarnings::member)
-                            .flatMap(before ->
-                                    member(input.object())
-                                            .map(after ->
-                                                    new Survey(input, kinds)
-                                                            .ofMember(before, after)))
-                            .orElse(List.of()));
-        }
-        return Review.ALLOWED;
+        boolean changesRules =
+                input.hasType(ResourceType.MEMBER_CLUSTERS)
+                        ? input.oldObject().isPresent()
+                                && !(input.keeps("spec") && input.keeps("metadata", "labels"))
+                        : isPolicy(input) && !input.keeps("spec");
+        return changesRules
+                ? Review.allowedWithWarnings(
+                        new Survey(input, kinds, Optional.of(input.object())).run())
+                : Review.ALLOWED;
     }
 
     @Override
     public List<String> warnOfDeletion(Input input) {
-        var survey = new Survey(input, kinds);
-        if (input.hasType(ResourceType.MEMBER_CLUSTERS)) {
-            return survey.run(placement ->
-                    survey.count(
-                            Effect.UNMANAGED,
-                            placement,
-                            member -> member.value().equals(input.object().name())));
-        }
-        if (input.hasType(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
-            return survey.run(placement ->
-                    survey.count(
-                            Effect.DELETED,
-                            placement,
-                            _ ->
-                                    CustomKind.defines(
-                                            input.object(),
-                                            placement.workload().apiVersion(),
-                                            placement.workload().kind())));
-        }
-        return isPolicy(input) ? survey.ofPolicy(Optional.empty()) : List.of();
+        return isPolicy(input)
+                        || input.hasType(ResourceType.MEMBER_CLUSTERS)
+                        || input.hasType(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+                ? new Survey(input, kinds, Optional.empty()).run()
+                : List.of();
     }
 
     private static boolean isPolicy(Input input) {
-        return input.hasType(ResourceType.PLACEMENT_POLICIES)
-                || input.hasType(ResourceType.CLUSTER_PLACEMENT_POLICIES);
+        return PlacementPolicy.isType(input.kind().type())
+                || OverridePolicy.isType(input.kind().type());
     }
 
     private static Optional<PlacementPolicy> decode(Document policy) {
-        return POLICIES.asMap()
-                .computeIfAbsent(policy, _ -> ObjectFields.tryRead(policy, PlacementPolicy::read));
+        return ObjectFields.tryRead(
+                policy, _ -> policy.decodeCached(PlacementPolicy.class, PlacementPolicy::read));
     }
 
-    private static Optional<MemberCluster> member(Document member) {
-        return ObjectFields.tryRead(member, MemberCluster::read);
+    /** The policies and members before or after a request. Other checks report invalid ones. */
+    private static final class Rules {
+        private final ObjectLister objects;
+        private final Map<ClusterName, Optional<MemberCluster>> members = new HashMap<>();
+
+        private final Map<Namespace, OverridePolicies> overrides = new HashMap<>();
+        private final Table<String, ClusterName, Boolean> admitted = HashBasedTable.create();
+        private long cost;
+
+        Rules(ObjectLister objects) {
+            this.objects = objects;
+        }
+
+        Optional<PlacementPolicy> policyFor(Document template) {
+            return Stream.of(Namespace.NONE, template.namespace())
+                    .distinct()
+                    .flatMap(scope ->
+                            objects.list(PlacementPolicy.key(scope, "").type(), scope).stream())
+                    .flatMap(stored -> decode(stored).stream())
+                    .filter(policy -> selects(policy, template))
+                    .min(PlacementPolicy.PRECEDENCE);
+        }
+
+        boolean selects(PlacementPolicy policy, Document template) {
+            cost += policy.spec().resourceSelectors().size();
+            return policy.selects(template);
+        }
+
+        boolean admits(PlacementPolicy policy, ClusterName name) {
+            return admitted.row(policy.display())
+                    .computeIfAbsent(
+                            name,
+                            _ -> {
+                                cost += 1 + PolicyLimits.expressionCost(policy.spec());
+                                return member(name)
+                                        .filter(policy.spec()::allows)
+                                        .filter(member -> !policy.spec().isEvictedFrom(member))
+                                        .isPresent();
+                            });
+        }
+
+        /** Returns the override rules of a member's copy. */
+        List<OverrideRule> rulesFor(PlacementPolicy policy, Document template, ClusterName name) {
+            OverridePolicies others =
+                    overrides.computeIfAbsent(
+                            template.namespace(),
+                            scope -> OverridePolicies.in(scope, objects::list));
+            Overrides all = others.forPlaced(policy, template);
+            cost +=
+                    others.policies().size()
+                            + all.rules().size()
+                            + PolicyLimits.selectorCost(all.rules());
+            return all.variantFor(member(name).orElseThrow()).rules();
+        }
+
+        int replicasUnder(List<OverrideRule> rules, Document template, ClusterName name) {
+            var all = new Overrides(rules);
+            Document copy = template;
+            if (all.mayChangeReplicas(template)) {
+                cost += all.bytesPerCopy(template) / BYTES_PER_UNIT;
+                if (all.apply(template, member(name).orElseThrow())
+                        instanceof OverrideResult.Applied(Document result)) {
+                    copy = result;
+                }
+            }
+            return copy.at("spec", "replicas").asInt(1);
+        }
+
+        Optional<MemberCluster> member(ClusterName name) {
+            return members.computeIfAbsent(
+                    name,
+                    _ ->
+                            objects.find(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, name.value())
+                                    .flatMap(stored ->
+                                            ObjectFields.tryRead(stored, MemberCluster::read)));
+        }
     }
 
     /** One pass over the Placements that a request can affect. Not thread-safe. */
     private static final class Survey {
         private final Input input;
         private final KindLookup kinds;
+        private final Optional<PlacementPolicy> edited;
+        private final Rules before;
+        private final Rules after;
         private final Map<Effect, Count> counts = new EnumMap<>(Effect.class);
-        private final Table<String, ClusterName, Boolean> excluded = HashBasedTable.create();
-        private long cost;
-
-        Survey(Input input, KindLookup kinds) {
-            this.input = input;
-            this.kinds = kinds;
-        }
-
-        List<String> ofMember(MemberCluster before, MemberCluster after) {
-            return run(placement ->
-                    policyOf(placement)
-                            .ifPresent(policy ->
-                                    count(
-                                            Effect.EXCLUDED,
-                                            placement,
-                                            name ->
-                                                    name.equals(after.name())
-                                                            && excluded.row(policy.display())
-                                                                    .computeIfAbsent(
-                                                                            name,
-                                                                            _ ->
-                                                                                    admits(
-                                                                                                    policy,
-                                                                                                    before)
-                                                                                            && !admits(
-                                                                                                    policy,
-                                                                                                    after)))));
-        }
 
         /**
          * @param written empty for a deletion
          */
-        List<String> ofPolicy(Optional<PlacementPolicy> written) {
-            String name =
-                    PlacementPolicy.display(input.object().namespace(), input.object().name());
-            return run(placement -> {
-                Placement.Target target = placement.spec().workload();
-                Document template =
-                        kinds.byKind(target.apiVersion(), target.kind())
-                                .flatMap(kind ->
-                                        find(
-                                                new ResourceKey(
-                                                        kind.type(),
-                                                        placement.namespace(),
-                                                        target.name())))
-                                .orElse(null);
-                if (template == null) {
-                    return;
-                }
-                Optional<PlacementPolicy> selecting =
-                        written.filter(policy -> selects(policy, template));
-                if (selecting.isPresent()
-                        || (!placement.lostItsPolicy() && placement.spec().policy().equals(name))) {
-                    Stream.concat(
-                                    selecting.stream(),
-                                    policiesFor(placement.namespace())
-                                            .filter(other ->
-                                                    !other.display().equals(name)
-                                                            && selects(other, template)))
-                            .min(PlacementPolicy.PRECEDENCE)
-                            .ifPresentOrElse(
-                                    next -> countChange(placement, next),
-                                    () -> count(Effect.DESELECTED, placement, _ -> true));
-                }
-            });
+        Survey(Input input, KindLookup kinds, Optional<Document> written) {
+            this.input = input;
+            this.kinds = kinds;
+            edited =
+                    PlacementPolicy.isType(input.kind().type())
+                            ? decode(input.object())
+                            : Optional.empty();
+            before = new Rules(input.objectLister());
+            after =
+                    new Rules((type, scope) ->
+                            input.hasType(type) && scope.equals(input.object().namespace())
+                                    ? Stream.concat(input.siblings(), written.stream()).toList()
+                                    : input.objectLister().list(type, scope));
         }
 
-        private void countChange(Placement placement, PlacementPolicy next) {
-            Optional<PlacementPolicy> previous = policyOf(placement);
-            count(
-                    Effect.EXCLUDED,
-                    placement,
-                    member ->
-                            excluded.row(next.display())
-                                    .computeIfAbsent(
-                                            member,
-                                            _ ->
-                                                    find(MemberCluster.key(member))
-                                                            .flatMap(RemovalWarnings::member)
-                                                            .filter(found -> !admits(next, found))
-                                                            .isPresent()));
-            ReplicaRule rule = next.spec().replicas();
-            boolean hasFewerCopies =
-                    rule.mode() == ReplicaRule.Mode.Divide
-                            ? !placement.workload().kind().equals("DaemonSet")
-                                    && ClusterReplicas.total(placement.spec().clusters())
-                                            > placement.spec().replicas()
-                            : rule.maxClusters() > 0
-                                    && placement.members().size() > rule.maxClusters();
-            if (hasFewerCopies
-                    && placement.spec().replicas() > 0
-                    && previous.filter(old -> old.spec().replicas().equals(rule)).isEmpty()) {
-                count(Effect.REDUCED, placement, _ -> true);
-            }
-        }
-
-        List<String> run(Consumer<Placement> visitor) {
+        List<String> run() {
             if (!input.callerMay()
                     .test(
                             AccessRequest.Resource.of(
@@ -257,9 +228,14 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
             }
             List<Document> placements = input.inNamespace(ResourceType.PLACEMENTS);
             int visited = 0;
-            for (; visited < placements.size() && cost < MAX_COST; visited++) {
-                cost += PLACEMENT_COST;
-                ObjectFields.tryRead(placements.get(visited), Placement::read).ifPresent(visitor);
+            try {
+                for (; visited < placements.size() && !isExhausted(); visited++) {
+                    after.cost += PLACEMENT_COST;
+                    ObjectFields.tryRead(placements.get(visited), Placement::read)
+                            .ifPresent(this::visit);
+                }
+            } catch (ExpressionCostException e) {
+                // The last warning reports the rest as unchecked.
             }
             List<String> warnings = new ArrayList<>();
             counts.forEach(
@@ -272,11 +248,103 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
             return warnings;
         }
 
-        void count(Effect effect, Placement placement, Predicate<ClusterName> isAffected) {
-            List<ClusterReplicas> shares =
-                    placement.spec().clusters().stream()
-                            .filter(share -> isAffected.test(share.cluster()))
-                            .toList();
+        private boolean isExhausted() {
+            return before.cost + after.cost >= MAX_COST;
+        }
+
+        private void visit(Placement placement) {
+            Placement.Target target = placement.spec().workload();
+            if (input.hasType(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
+                if (CustomKind.defines(input.object(), target.apiVersion(), target.kind())) {
+                    count(Effect.DELETED, placement, placement.spec().clusters());
+                }
+                return;
+            }
+            Document template =
+                    kinds.byKind(target.apiVersion(), target.kind())
+                            .flatMap(kind ->
+                                    input.objectLister()
+                                            .find(
+                                                    kind.type(),
+                                                    placement.namespace(),
+                                                    target.name()))
+                            .orElse(null);
+            if (template == null) {
+                return;
+            }
+            Optional<PlacementPolicy> old =
+                    placement
+                            .policyKey()
+                            .filter(key -> PlacementPolicy.isType(key.type()))
+                            .flatMap(key ->
+                                    before.objects.find(key.type(), key.namespace(), key.name()))
+                            .flatMap(RemovalWarnings::decode);
+            if (edited.filter(
+                            policy ->
+                                    !policy.display().equals(placement.spec().policy())
+                                            && !after.selects(policy, template))
+                    .isPresent()) {
+                return;
+            }
+            Optional<PlacementPolicy> next = edited.isPresent() ? after.policyFor(template) : old;
+            Map<Effect, List<ClusterReplicas>> affected = new EnumMap<>(Effect.class);
+            for (ClusterReplicas share : placement.spec().clusters()) {
+                if (before.member(share.cluster()).isPresent() && !isExhausted()) {
+                    effectIn(share.cluster(), placement, template, old, next)
+                            .ifPresent(effect ->
+                                    affected.computeIfAbsent(effect, _ -> new ArrayList<>())
+                                            .add(share));
+                }
+            }
+            affected.forEach((effect, shares) -> count(effect, placement, shares));
+        }
+
+        private Optional<Effect> effectIn(
+                ClusterName member,
+                Placement placement,
+                Document template,
+                Optional<PlacementPolicy> old,
+                Optional<PlacementPolicy> next) {
+            if (after.member(member).isEmpty()) {
+                return Optional.of(Effect.UNMANAGED);
+            }
+            if (next.isEmpty()) {
+                return old.map(_ -> Effect.DESELECTED);
+            }
+            if (!after.admits(next.get(), member)
+                    && (old.isEmpty() || before.admits(old.get(), member))) {
+                return Optional.of(Effect.EXCLUDED);
+            }
+            ReplicaRule rule = next.get().spec().replicas();
+            if (allowsFewerCopies(rule, placement)
+                    && (old.isEmpty() || !old.get().spec().replicas().equals(rule))) {
+                return Optional.of(Effect.REDUCED);
+            }
+            if (old.isEmpty() || placement.spec().request().pods() == 0) {
+                return Optional.empty();
+            }
+            List<OverrideRule> had = before.rulesFor(old.get(), template, member);
+            List<OverrideRule> has = after.rulesFor(next.get(), template, member);
+            if (!had.equals(has)
+                    && rule.mode() == ReplicaRule.Mode.Duplicate
+                    && after.replicasUnder(has, template, member)
+                            < before.replicasUnder(had, template, member)) {
+                return Optional.of(Effect.REDUCED);
+            }
+            return has.size() < had.size() ? Optional.of(Effect.OVERRIDES_LOST) : Optional.empty();
+        }
+
+        private static boolean allowsFewerCopies(ReplicaRule rule, Placement placement) {
+            Placement.Spec spec = placement.spec();
+            return spec.replicas() > 0
+                    && (rule.mode() == ReplicaRule.Mode.Divide
+                            ? !spec.workload().kind().equals("DaemonSet")
+                                    && ClusterReplicas.total(spec.clusters()) > spec.replicas()
+                            : rule.maxClusters() > 0
+                                    && spec.clusters().size() > rule.maxClusters());
+        }
+
+        private void count(Effect effect, Placement placement, List<ClusterReplicas> shares) {
             if (!shares.isEmpty()) {
                 counts.merge(
                         effect,
@@ -285,45 +353,6 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                                 : new Count(0, 0, 1),
                         Count::plus);
             }
-        }
-
-        private boolean selects(PlacementPolicy policy, Document template) {
-            cost += policy.spec().resourceSelectors().size();
-            return policy.selects(template);
-        }
-
-        private boolean admits(PlacementPolicy policy, MemberCluster member) {
-            cost += 1 + PolicyLimits.expressionCost(policy.spec());
-            try {
-                return policy.spec().allows(member) && !policy.spec().isEvictedFrom(member);
-            } catch (ExpressionCostException e) {
-                cost = MAX_COST;
-                return true; // The scheduler sets such workloads aside, and so removes nothing.
-            }
-        }
-
-        private Stream<PlacementPolicy> policiesFor(Namespace namespace) {
-            return Stream.concat(
-                            input.all(ResourceType.CLUSTER_PLACEMENT_POLICIES).stream(),
-                            namespace.isNone()
-                                    ? Stream.empty()
-                                    : input
-                                            .objectLister()
-                                            .list(ResourceType.PLACEMENT_POLICIES, namespace)
-                                            .stream())
-                    .flatMap(policy -> decode(policy).stream());
-        }
-
-        private Optional<PlacementPolicy> policyOf(Placement placement) {
-            return placement
-                    .policyKey()
-                    .filter(_ -> !placement.lostItsPolicy())
-                    .flatMap(this::find)
-                    .flatMap(RemovalWarnings::decode);
-        }
-
-        private Optional<Document> find(ResourceKey key) {
-            return input.objectLister().find(key.type(), key.namespace(), key.name());
         }
     }
 }

@@ -83,15 +83,53 @@ class RemovalWarningsTest {
                         "only 10000 of 10001 placed objects were checked for removals");
     }
 
+    @Test
+    void countsTheWorkloadsThatLoseAnOverrideWithItsPolicyOrALabel() {
+        Map.of(
+                        "replicas",
+                        "this reduces the copies of",
+                        "minReadySeconds",
+                        "this takes overrides from")
+                .forEach((field, effect) -> {
+                    Document overrides =
+                            Document.parse(
+                                    """
+                                    {"apiVersion": "portolan.dev/v1alpha1", "kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "more"},
+                                     "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                                      "overrides": [{"name": "big", "clusters": {"labelSelector": {"matchLabels": {"size": "big"}}},
+                                       "jsonPatch": [{"op": "add", "path": "/spec/%s", "value": 3}]}]}}
+                                    """
+                                            .formatted(field));
+                    Document big = aCluster("lon").withLabel("size", "big").document();
+                    stored.compute(
+                            ResourceType.DEPLOYMENTS,
+                            (_, all) ->
+                                    List.of(all.getFirst().edit(root -> root.putObject("spec"))));
+                    stored.put(ResourceType.OVERRIDE_POLICIES, List.of(overrides));
+                    stored.put(
+                            ResourceType.MEMBER_CLUSTERS, List.of(aCluster("fra").document(), big));
+                    assertThat(delete(overrides))
+                            .isEqualTo(
+                                    new RemovalWarnings(KINDS)
+                                            .review(input(aCluster("lon").document(), big))
+                                            .warnings())
+                            .singleElement()
+                            .asString()
+                            .startsWith(effect + " 1 workload (3 replicas)");
+                });
+    }
+
     private List<String> delete(Document object) {
-        return new RemovalWarnings(KINDS)
-                .warnOfDeletion(
-                        new AdmissionCheck.Input(
-                                KINDS.byKind(object.apiVersion(), object.kind()).orElseThrow(),
-                                object,
-                                Optional.of(object),
-                                (type, _) -> stored.getOrDefault(type, List.of()),
-                                _ -> mayList));
+        return new RemovalWarnings(KINDS).warnOfDeletion(input(object, object));
+    }
+
+    private AdmissionCheck.Input input(Document object, Document old) {
+        return new AdmissionCheck.Input(
+                KINDS.byKind(object.apiVersion(), object.kind()).orElseThrow(),
+                object,
+                Optional.of(old),
+                (type, _) -> stored.getOrDefault(type, List.of()),
+                _ -> mayList);
     }
 
     private static Document placement(String apiVersion, String kind) {

@@ -99,6 +99,25 @@ final class TenantWritesTest {
         api.expect(200, "ada", "PATCH", BINDINGS + "/friend-view", label);
     }
 
+    @Test
+    void soDoesABindingThatHasCopiesButNoPolicyAnyMore() {
+        api.expect(201, "ada", "POST", BINDINGS, binding("friend", "view"));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                PORTOLAN_API + "placements",
+                "{'metadata':{'name':'friend-view-rolebinding'},'spec':{'workload':{"
+                        + "'apiVersion':'rbac.authorization.k8s.io/v1','kind':'RoleBinding',"
+                        + "'name':'friend-view'}}}");
+        api.expect(
+                403,
+                "ada",
+                "PATCH",
+                BINDINGS + "/friend-view",
+                "{'subjects':[{'kind':'User','name':'ada'}]}");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

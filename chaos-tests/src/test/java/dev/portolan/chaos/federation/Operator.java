@@ -183,7 +183,7 @@ final class Operator {
             Placement placement = Placement.read(stored.content());
             if (placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval)) {
                 PlacementHold.PendingRemoval removal =
-                        placement.status().hold().flatMap(PlacementHold::removal).orElseThrow();
+                        placement.status().hold().map(PlacementHold::removal).orElseThrow();
                 PlacementPolicy.keyOf(removal.policy())
                         .flatMap(this::get)
                         .ifPresent(policy ->

@@ -177,7 +177,13 @@ final class PlacementChecks {
                             + current.spec().basedOn()
                             + ", which never existed");
         }
-        Optional<PlacementPolicy> policy = PolicyOracle.effectivePolicy(state, current);
+        Optional<PlacementPolicy> policy =
+                PolicyOracle.effectivePolicy(state, current)
+                        .or(() ->
+                                current.policyKey()
+                                        .filter(_ -> current.lostItsPolicy())
+                                        .flatMap(state::get)
+                                        .map(former -> PlacementPolicy.read(former.content())));
         Optional<MemberCluster> member = state.member(share.cluster());
         if (policy.isEmpty() || member.isEmpty()) {
             report(

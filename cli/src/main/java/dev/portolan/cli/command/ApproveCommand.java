@@ -52,7 +52,7 @@ public final class ApproveCommand implements Callable<Integer> {
                 Placement placement = Placement.read(stored);
                 if (placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval)) {
                     var removal =
-                            placement.status().hold().flatMap(PlacementHold::removal).orElseThrow();
+                            placement.status().hold().map(PlacementHold::removal).orElseThrow();
                     ResourceKey policy = PlacementPolicy.keyOf(removal.policy()).orElseThrow();
                     if (scope.isNone() || scope.equals(policy.namespace())) {
                         removals.put(

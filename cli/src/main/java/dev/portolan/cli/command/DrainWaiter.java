@@ -7,7 +7,6 @@ import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
@@ -156,10 +155,7 @@ final class DrainWaiter {
     private List<List<String>> blockedRows(Source source) throws InterruptedException {
         List<List<String>> rows = new ArrayList<>();
         for (Placement placement : remaining) {
-            if (placement.lostItsPolicy()) {
-                rows.add(row(placement, PlacementHold.NOT_SELECTED.describe()));
-                continue;
-            }
+
             DecisionDetails decision = source.dryRun(placement);
             if (decision.clusters().stream()
                     .noneMatch(share -> share.cluster().value().equals(cluster))) {

@@ -114,7 +114,7 @@ public final class ExplainCommand implements Callable<Integer> {
                                 + placement.spec().basedOn());
             }
             Optional<DecisionDetails> current =
-                    revision == 0 && !placement.lostItsPolicy()
+                    revision == 0
                             ? Optional.of(DecisionDetails.dryRun(client, placement))
                             : Optional.empty();
             return new Explanation(placement.spec(), placement.status(), original, current);

@@ -2,11 +2,11 @@ package dev.portolan.model.cluster;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
 import dev.portolan.model.policy.PropagationRule.OnDelete;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.Optional;
@@ -22,9 +22,7 @@ import java.util.function.Function;
 public record KeepRule(Function<ResourceKey, Optional<StoredObject>> objects) {
     /** Returns the setting of a template or policy. An unreadable policy may ask for Keep. */
     public static Optional<OnDelete> settingOf(StoredObject object) {
-        ResourceType type = object.key().type();
-        if (!type.equals(ResourceType.PLACEMENT_POLICIES)
-                && !type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES)) {
+        if (!PlacementPolicy.isTypeOrFormer(object.key().type())) {
             return PropagationAnnotations.onDelete(object.content());
         }
         return ObjectFields.tryRead(object.content(), PropagationRule::read)

@@ -3,6 +3,7 @@ package dev.portolan.model.placement;
 import com.google.common.collect.ImmutableSortedMap;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
@@ -38,6 +39,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     public static final String SCHEDULED = "Scheduled";
     public static final String APPLIED = "Applied";
     public static final String HEALTHY = "Healthy";
+
+    /** The reason of the event, and of {@code Scheduled=False}, for an object without a policy. */
+    public static final String NOT_SELECTED = "NotSelected";
 
     /** Condition type, also of a MemberCluster: writes to the copies are held back. */
     public static final String SUSPENDED = "Suspended";
@@ -201,7 +205,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     duplicated
      * @param requestsHeld whether a cluster keeps its earlier reservation, because the pods' larger
      *     requests do not fit
-     * @param hold present while the Placement keeps members that no policy asks for
+     * @param hold present while a removal waits
      */
     @RecordBuilder
     public record Status(
@@ -414,9 +418,11 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         return status.hold().filter(hold -> hold.reason() == reason).isPresent();
     }
 
-    /** Returns true if no policy selects the object any more. The spec names the last that did. */
+    /**
+     * Returns true if no policy selects the object any more, so that it has a {@link FormerPolicy}.
+     */
     public boolean lostItsPolicy() {
-        return isHeld(PlacementHold.Reason.NotSelected);
+        return FormerPolicy.isName(spec.policy()) && status.hold().isEmpty();
     }
 
     /** Returns the member clusters in the spec. */

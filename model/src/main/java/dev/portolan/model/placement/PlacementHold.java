@@ -1,5 +1,6 @@
 package dev.portolan.model.placement;
 
+import com.google.common.collect.Comparators;
 import com.google.common.primitives.Longs;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -8,20 +9,17 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
-/**
- * The reason why a Placement keeps members that no policy asks for.
- *
- * @param removal the removal that waits; empty if no policy selects the object
- */
-public record PlacementHold(Reason reason, Optional<PendingRemoval> removal) {
-    public static final PlacementHold NOT_SELECTED =
-            new PlacementHold(Reason.NotSelected, Optional.empty());
+/** A removal that waits, and the reason. */
+public record PlacementHold(Reason reason, PendingRemoval removal) {
 
     /** The time for which an indirect removal waits for the next edit. */
     public static final Duration EDIT_DELAY = Duration.ofSeconds(10);
+
+    /** Ends the delay even if a program keeps relabelling the members. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
     /**
      * The most replicas that an indirect removal stops, without replacement, unless it is approved.
@@ -33,7 +31,6 @@ public record PlacementHold(Reason reason, Optional<PendingRemoval> removal) {
 
     /** The kind of hold, which is also the reason of the event and of {@code Scheduled=False}. */
     public enum Reason {
-        NotSelected,
         RemovalDelayed,
         RemovalNeedsApproval
     }
@@ -41,7 +38,9 @@ public record PlacementHold(Reason reason, Optional<PendingRemoval> removal) {
     /** The edit that has led to a removal. */
     public enum Trigger {
         PolicyEdit,
-        MemberEdit
+        MemberEdit,
+        /** An edit of an override policy, or one from before the leader's term. */
+        OtherEdit
     }
 
     /**
@@ -73,9 +72,13 @@ public record PlacementHold(Reason reason, Optional<PendingRemoval> removal) {
         }
 
         public String describe() {
-            return "an edit of %s %s %s"
+            return "%s %s %s"
                     .formatted(
-                            trigger == Trigger.PolicyEdit ? policy : "a member",
+                            switch (trigger) {
+                                case PolicyEdit -> "an edit of " + policy;
+                                case MemberEdit -> "an edit of a member";
+                                case OtherEdit -> "an edit";
+                            },
                             stoppedReplicas == 0
                                     ? "removes it from"
                                     : "stops "
@@ -85,26 +88,18 @@ public record PlacementHold(Reason reason, Optional<PendingRemoval> removal) {
         }
     }
 
-    public PlacementHold {
-        if (removal.isEmpty() != (reason == Reason.NotSelected)) {
-            throw new IllegalArgumentException(
-                    "a hold has a removal unless its reason is NotSelected");
-        }
+    /** Returns the time until which a series of edits waits for the next. */
+    public static Instant endOfDelay(Instant firstEdit, Instant lastEdit) {
+        return Comparators.min(lastEdit.plus(EDIT_DELAY), firstEdit.plus(MAX_DELAY));
     }
 
     /** Returns the message of the condition and the event. */
     public String describe() {
-        return switch (reason) {
-            case NotSelected ->
-                    "no policy selects it any more, so its copies stay as they are and do not fail"
-                            + " over; select it again, or delete it";
-            case RemovalDelayed ->
-                    removal.orElseThrow().describe()
-                            + "; this waits "
-                            + EDIT_DELAY.toSeconds()
-                            + " s for further edits";
-            case RemovalNeedsApproval ->
-                    removal.orElseThrow().describe() + "; undo the edit, or run `portolan approve`";
-        };
+        return removal.describe()
+                + switch (reason) {
+                    case RemovalDelayed ->
+                            "; this waits " + EDIT_DELAY.toSeconds() + " s for further edits";
+                    case RemovalNeedsApproval -> "; undo the edit, or run `portolan approve`";
+                };
     }
 }

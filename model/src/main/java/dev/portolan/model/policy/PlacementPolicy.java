@@ -235,6 +235,34 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                 && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
     }
 
+    /** Returns true for a {@link FormerPolicy}. */
+    public boolean isFormer() {
+        return FormerPolicy.isName(name);
+    }
+
+    /** Returns true for the two types of placement policy that users write. */
+    public static boolean isType(ResourceType type) {
+        return type.equals(ResourceType.PLACEMENT_POLICIES)
+                || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
+    }
+
+    public static boolean isTypeOrFormer(ResourceType type) {
+        return isType(type) || type.equals(FormerPolicy.TYPE);
+    }
+
+    public ResourceKey key() {
+        return key(namespace, name);
+    }
+
+    public static ResourceKey key(Namespace namespace, String name) {
+        ResourceType type =
+                namespace.isNone()
+                        ? ResourceType.CLUSTER_PLACEMENT_POLICIES
+                        : ResourceType.PLACEMENT_POLICIES;
+        return new ResourceKey(
+                FormerPolicy.isName(name) ? FormerPolicy.TYPE : type, namespace, name);
+    }
+
     /** Returns the kind and name, such as {@code PlacementPolicy boutique/web}. */
     public String display() {
         return display(namespace, name);
@@ -249,15 +277,12 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     public static Optional<ResourceKey> keyOf(String display) {
         String name = display.substring(display.indexOf(' ') + 1);
         if (display.startsWith(CLUSTER_KIND + " ")) {
-            return Optional.of(ResourceKey.of(ResourceType.CLUSTER_PLACEMENT_POLICIES, name));
+            return Optional.of(key(Namespace.NONE, name));
         }
         int slash = name.indexOf('/');
         return display.startsWith(KIND + " ") && slash > 0
                 ? Optional.of(
-                        new ResourceKey(
-                                ResourceType.PLACEMENT_POLICIES,
-                                Namespace.of(name.substring(0, slash)),
-                                name.substring(slash + 1)))
+                        key(Namespace.of(name.substring(0, slash)), name.substring(slash + 1)))
                 : Optional.empty();
     }
 }

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.resource.Document;
@@ -67,6 +68,19 @@ public record ApplyContext(
                         .filter(template ->
                                 objects.apply(Placement.key(WorkloadRef.of(template))).isEmpty())
                         .isPresent();
+    }
+
+    /**
+     * Returns true if a removal of the object, or of some of its replicas, from this member waits.
+     */
+    boolean awaitsRemoval(ResourceKey key) {
+        var objects = desiredState.templates();
+        return objects.apply(key)
+                .flatMap(template -> objects.apply(Placement.key(WorkloadRef.of(template))))
+                .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read))
+                .flatMap(placement -> placement.status().hold())
+                .filter(hold -> hold.removal().members().contains(member()))
+                .isPresent();
     }
 
     ApplyContext withLiveObject(ResourceKey key, Optional<Document> live) {

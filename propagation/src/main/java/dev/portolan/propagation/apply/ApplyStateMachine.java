@@ -3,8 +3,10 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.placement.CopyProblem;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
@@ -17,6 +19,7 @@ import dev.portolan.propagation.apply.CopyState.Repairs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -39,10 +42,17 @@ public final class ApplyStateMachine {
     private static final String CONTESTED =
             "is changed or deleted in the member as soon as it is written, so its repairs back off";
 
+    private static final CopyPlan.Wait OVERRIDES_WAIT =
+            new CopyPlan.Wait("keeps its overrides while an edit may still be undone");
+
     private final FederationUid federation;
     private final MembersOptions options;
     private final CopyAdmission admission;
     private final OverrideBudget budget = new OverrideBudget();
+    private volatile Optional<Relabelling> relabelling = Optional.empty();
+
+    /** A series of edits of the member's labels, with the labels from before the first. */
+    private record Relabelling(Map<String, String> before, Instant since, Instant until) {}
 
     public ApplyStateMachine(
             FederationUid federation, MembersOptions options, CopyAdmission admission) {
@@ -94,7 +104,7 @@ public final class ApplyStateMachine {
                         .map(write -> observed.withLiveObject(key, write.live()))
                         .orElse(observed);
         var input = new ApplyPlanner.Input(key, context, state.driftBaseline(), namespaceHolds);
-        CopyPlan plan = new ApplyPlanner(federation, budget, admission, input).plan();
+        CopyPlan plan = plan(input, now);
 
         // An empty baseline makes later differences drift, even if they look like a dropped zero
         // value.
@@ -147,6 +157,51 @@ public final class ApplyStateMachine {
                 backsOff
                         ? plan.precededBy(new CopyPlan.Wait(failure.orElseThrow().message()))
                         : plan);
+    }
+
+    /** Starts or extends the wait for the next edit. Calls must not overlap. */
+    public void onRelabelled(Map<String, String> before, Instant now) {
+        Relabelling series =
+                relabelling
+                        .filter(last -> now.isBefore(last.until()))
+                        .orElse(new Relabelling(before, now, now));
+        relabelling =
+                Optional.of(
+                        new Relabelling(
+                                series.before(),
+                                series.since(),
+                                PlacementHold.endOfDelay(series.since(), now)));
+    }
+
+    /**
+     * A write that only the member's new labels call for waits, while the edit is recent or its
+     * removal waits.
+     */
+    private CopyPlan plan(ApplyPlanner.Input input, Instant now) {
+        CopyPlan plan = new ApplyPlanner(federation, budget, admission, input).plan();
+        Relabelling edit = relabelling.orElse(null);
+        ApplyContext context = input.context();
+        if (edit == null
+                || plan.apply().flatMap(CopyPlan.Apply::cached).isEmpty()
+                || !(now.isBefore(edit.until()) || context.awaitsRemoval(input.key()))) {
+            return plan;
+        }
+        MemberCluster member = context.cluster();
+        var unedited =
+                new ApplyPlanner.Input(
+                        input.key(),
+                        context.withCluster(
+                                new MemberCluster(
+                                        member.name(),
+                                        edit.before(),
+                                        member.spec(),
+                                        member.status())),
+                        input.driftBaseline(),
+                        input.namespaceHolds());
+        return new ApplyPlanner(federation, budget, admission, unedited).plan().action()
+                        instanceof CopyPlan.Nothing
+                ? plan.precededBy(OVERRIDES_WAIT)
+                : plan;
     }
 
     /**
@@ -309,6 +364,9 @@ public final class ApplyStateMachine {
                         state.failure().map(Failure::retryAt),
                         state.recentWrite().map(RecentWrite::expiresAt),
                         state.repairs().map(Repairs::endsAt),
+                        relabelling
+                                .map(Relabelling::until)
+                                .filter(until -> isUnsettled && now.isBefore(until)),
                         Optional.of(now.plus(options.resyncInterval())).filter(_ -> isUnsettled))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder())

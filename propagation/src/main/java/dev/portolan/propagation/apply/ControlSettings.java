@@ -6,14 +6,13 @@ import com.google.common.cache.LoadingCache;
 
 import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.policy.DriftRule;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
 import dev.portolan.model.policy.PropagationRule.OnDelete;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import org.slf4j.Logger;
@@ -43,7 +42,7 @@ public record ControlSettings(
             CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(ControlSettings::ofPolicy));
 
     public static ControlSettings of(StoredObject object) {
-        if (isPolicy(object.key())) {
+        if (PlacementPolicy.isTypeOrFormer(object.key().type())) {
             return POLICIES.getUnchecked(object);
         }
         Document content = object.content();
@@ -53,11 +52,6 @@ public record ControlSettings(
                 DriftRule.CORRECT,
                 content.has("metadata", "annotations", PropagationAnnotations.START_AFTER),
                 List.of());
-    }
-
-    public static boolean isPolicy(ResourceKey key) {
-        return key.type().equals(ResourceType.PLACEMENT_POLICIES)
-                || key.type().equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
     }
 
     private static ControlSettings ofPolicy(StoredObject policy) {

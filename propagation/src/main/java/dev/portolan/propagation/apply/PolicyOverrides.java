@@ -27,26 +27,20 @@ import java.util.function.Function;
 final class PolicyOverrides {
     private PolicyOverrides() {}
 
-    /**
-     * Returns {@link Overrides#UNKNOWN} if a Placement is out of date, or if all have lost their
-     * policy. Such a Placement does not hold back an object that others still need.
-     */
+    /** Returns {@link Overrides#UNKNOWN} if a Placement is out of date. */
     static Overrides of(
             StoredObject template,
             List<PlacedWorkload> users,
             Function<ResourceKey, Optional<StoredObject>> objects) {
         List<PlacedWorkload> propagating =
                 users.stream().filter(user -> user.propagates(template.key())).toList();
-        if (!propagating.isEmpty()
-                && propagating.stream().allMatch(user -> user.placement().lostItsPolicy())) {
-            return Overrides.UNKNOWN;
-        }
+
         Map<String, Optional<PolicyAuthor>> authors = new HashMap<>();
         Optional<PlacementPolicy> own = Optional.empty();
         Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
         for (PlacedWorkload user : propagating) {
             Optional<ResourceKey> policyKey = user.placement().policyKey();
-            if (policyKey.isEmpty() || user.placement().lostItsPolicy()) {
+            if (policyKey.isEmpty()) {
                 continue;
             }
             Optional<StoredObject> stored = policyKey.flatMap(objects);
@@ -85,6 +79,7 @@ final class PolicyOverrides {
     }
 
     private static boolean hasDropped(PlacementPolicy policy, Optional<StoredObject> workload) {
-        return workload.filter(template -> !policy.selects(template.content())).isPresent();
+        return !policy.isFormer()
+                && workload.filter(template -> !policy.selects(template.content())).isPresent();
     }
 }

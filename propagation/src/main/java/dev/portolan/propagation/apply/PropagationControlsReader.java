@@ -132,7 +132,6 @@ public record PropagationControlsReader(Function<ResourceKey, Optional<StoredObj
                 users.stream()
                         .anyMatch(user ->
                                 user.propagates(key)
-                                        && !user.placement().lostItsPolicy()
                                         && user.placement().policyKey().flatMap(objects).isPresent()
                                         && objects.apply(user.workload()).isPresent());
         return isBeingDeleted(key.namespace())

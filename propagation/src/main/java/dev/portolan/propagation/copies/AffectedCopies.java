@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -51,7 +52,7 @@ final class AffectedCopies {
 
     /** Returns true if an object can affect a member that neither has nor gets a copy of it. */
     static boolean concernsAllMembers(ResourceKey key) {
-        return key.namespace().isNone() || ControlSettings.isPolicy(key);
+        return key.namespace().isNone() || PlacementPolicy.isType(key.type());
     }
 
     static Set<ResourceKey> by(FederationChange change, MemberView view) {
@@ -94,7 +95,7 @@ final class AffectedCopies {
                     && !placed.contains(key)) {
                 keys.add(key);
             }
-            if (ControlSettings.isPolicy(key)
+            if (PlacementPolicy.isType(key.type())
                     && (suspends(change.before(), key) || suspends(change.after(), key))) {
                 unheld.add(key.namespace());
             }

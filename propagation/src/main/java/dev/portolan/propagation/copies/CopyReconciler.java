@@ -77,6 +77,18 @@ public final class CopyReconciler implements AuditedReconciler<CopyKey> {
 
     private synchronized void onFederationChanged(FederationChange change) {
         snapshot = change.after();
+        for (ClusterName name : change.members()) {
+            Member member = members.get(name);
+            if (member != null && change.changes(name, found -> found.cluster().labels())) {
+                change.before()
+                        .members()
+                        .find(name)
+                        .ifPresent(old ->
+                                member.stateMachine()
+                                        .onRelabelled(
+                                                old.cluster().labels(), leader.clock().instant()));
+            }
+        }
         SetMultimap<ClusterName, ResourceKey> keys = HashMultimap.create();
         for (ResourceKey key : Sets.union(change.objects(), change.desired())) {
             Set<ClusterName> concerned =

@@ -12,6 +12,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -22,7 +23,6 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.ServiceRef;
-import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeepMark;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationChange;
@@ -195,7 +195,7 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
     }
 
     private static boolean isInPlacement(ResourceKey key, FederationSnapshot snapshot) {
-        return ControlSettings.isPolicy(key)
+        return PlacementPolicy.isTypeOrFormer(key.type())
                 ? snapshot.placements().values().stream()
                         .anyMatch(user -> user.placement().policyKey().equals(Optional.of(key)))
                 : !snapshot.usersOf(key).isEmpty();

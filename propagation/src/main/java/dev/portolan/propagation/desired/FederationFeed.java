@@ -7,12 +7,12 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.propagation.apply.ControlSettings;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -95,7 +95,7 @@ public final class FederationFeed {
          */
         private static boolean isPolicyStatus(WatchEvent event) {
             return event.type() == WatchEvent.Type.MODIFIED
-                    && ControlSettings.isPolicy(event.object().key())
+                    && PlacementPolicy.isType(event.object().key().type())
                     && event.previous()
                             .map(StoredObject::content)
                             .filter(event.object().content()::equalsIgnoringStatus)

@@ -54,7 +54,6 @@ final class PlacementIndex {
      */
     private record Influence(
             String policy,
-            boolean lostItsPolicy,
             List<ClusterName> members,
             List<Placement.Dependency> dependencies,
             Optional<TemplateTraits> template) {}
@@ -181,12 +180,7 @@ final class PlacementIndex {
         return new Known(
                 placed,
                 ImmutableCopy.of(references),
-                new Influence(
-                        spec.policy(),
-                        placed.placement().lostItsPolicy(),
-                        placed.members(),
-                        spec.dependencies(),
-                        traits));
+                new Influence(spec.policy(), placed.members(), spec.dependencies(), traits));
     }
 
     private static TemplateTraits traitsOf(StoredObject template) {

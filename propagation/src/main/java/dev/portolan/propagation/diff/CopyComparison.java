@@ -80,8 +80,9 @@ public final class CopyComparison {
         }
 
         boolean lacksPolicy(ResourceKey key) {
-            DesiredObject desired = objects.get(key);
-            return desired != null && desired.overrides().unknown();
+            List<PlacedWorkload> users = snapshot.usersOf(key);
+            return !users.isEmpty()
+                    && users.stream().allMatch(user -> user.placement().lostItsPolicy());
         }
 
         /** Returns the copy of the newest template. */
@@ -145,7 +146,8 @@ public final class CopyComparison {
         for (ResourceKey key : keys) {
             Set<ClusterName> members = new TreeSet<>(before.members(key));
             members.addAll(after.members(key));
-            if (Objects.equals(before.objects().get(key), after.objects().get(key))) {
+            if (Objects.equals(before.objects().get(key), after.objects().get(key))
+                    && before.lacksPolicy(key) == after.lacksPolicy(key)) {
                 members.retainAll(changedMembers);
             }
             if (!members.isEmpty() && isVisible(key)) {
@@ -221,14 +223,8 @@ public final class CopyComparison {
             return Optional.empty();
         }
         if (pair.after().isPresent() && after.lacksPolicy(key)) {
-            notes.add(object + " would stay in " + member + " as it is, without a policy.");
-            return Optional.empty();
-        }
-        if (before.lacksPolicy(key)) {
             notes.add(
-                    object
-                            + " has no policy at present, so overrides that it still has are shown"
-                            + " as new.");
+                    object + " would stay in " + member + ", under the rules of its last policy.");
         }
         comparedBytes += pair.weight();
         requireWithin(comparedBytes, MAX_COMPARED_BYTES);

@@ -112,7 +112,6 @@ record BudgetReader(
     private boolean divides(Placement placement) {
         return placement
                 .policyKey()
-                .filter(_ -> !placement.lostItsPolicy())
                 .flatMap(snapshot.objects()::find)
                 .map(policy ->
                         policy.content()

@@ -5,10 +5,10 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
-import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.KeepMark;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationChange;
@@ -38,7 +38,7 @@ final class AffectedTemplates {
         Set<Namespace> namespaces = new HashSet<>();
         for (ResourceKey key : change.objects()) {
             namespaces.add(key.namespace());
-            if (ControlSettings.isPolicy(key)
+            if (PlacementPolicy.isType(key.type())
                     && change.changes(snapshot ->
                             snapshot.objects()
                                     .find(key)

@@ -163,14 +163,7 @@ final class TemplateStatusPlanner {
         MemberView view = views.get(name);
         FederationSnapshot.Member member = snapshot.members().get(name);
         WorkloadReport report = view == null ? null : view.workloads().get(desired.key());
-        if (view != null
-                && report != null
-                && desired.overrides().unknown()
-                && Optional.ofNullable(view.managedObjects().get(desired.key()))
-                        .filter(ManagedMetadata::isOverridden)
-                        .isPresent()) {
-            return isUnedited(desired.template(), report);
-        }
+
         try {
             return report != null
                     && member != null
@@ -182,19 +175,6 @@ final class TemplateStatusPlanner {
         } catch (OverrideFailure e) {
             return false; // Propagation reports the failure.
         }
-    }
-
-    /**
-     * Judges a copy whose manifest cannot be rendered, because its overrides went with its policy.
-     */
-    private static boolean isUnedited(StoredObject template, WorkloadReport report) {
-        Document content = template.content();
-        return content.has("status", "observedGeneration")
-                ? content.at("status", "observedGeneration").asLong()
-                        == content.at("metadata", "generation").asLong()
-                : report.appliedRevision()
-                        .filter(applied -> !template.revision().isAfter(applied))
-                        .isPresent();
     }
 
     private static Write update(StoredObject before, Document after) {

@@ -68,7 +68,8 @@ final class StagedWorkloadReader {
                         .policyKey()
                         .flatMap(objects)
                         .flatMap(StagedWorkloadReader::decode)
-                        .filter(policy -> policy.placing().selects(template));
+                        .filter(policy ->
+                                policy.placing().isFormer() || policy.placing().selects(template));
         boolean isMovingToStagingPolicy =
                 candidates.stream()
                         .anyMatch(other ->
@@ -99,7 +100,8 @@ final class StagedWorkloadReader {
     }
 
     private static boolean outranks(Policy first, Policy second) {
-        return PlacementPolicy.PRECEDENCE.compare(first.placing(), second.placing()) < 0;
+        return second.placing().isFormer()
+                || PlacementPolicy.PRECEDENCE.compare(first.placing(), second.placing()) < 0;
     }
 
     /** The Rollout of a deleted workload says nothing about a new one of the same name. */

@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
@@ -12,7 +13,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.propagation.apply.ContentPins;
-import dev.portolan.propagation.apply.ControlSettings;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.PlacedWorkload;
 
@@ -131,7 +131,7 @@ public final class StagingIndex {
         if (key.type().equals(ResourceType.ROLLOUTS)) {
             return List.of(Rollout.placementKey(key));
         }
-        if (ControlSettings.isPolicy(key)) {
+        if (PlacementPolicy.isType(key.type())) {
             boolean stages =
                     input.objects()
                             .find(key)

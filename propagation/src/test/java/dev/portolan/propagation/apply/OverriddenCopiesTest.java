@@ -13,7 +13,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementHold;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -142,24 +142,26 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     }
 
     @Test
-    void aDeselectedWorkloadHoldsBackOnlyTheDependenciesThatNoOtherNeeds() {
+    void aSharedDependencyKeepsTheOverridesOfAFormerPolicy() {
+        Document former =
+                FormerPolicy.of(
+                        policy("p")
+                                .withOverride(
+                                        "{'name':'old','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}")
+                                .document());
+        put(FormerPolicy.TYPE, former);
         putPolicy(policy("p"));
-        placements.replaceAll(web ->
-                new Placement(
-                        web.namespace(),
-                        web.name(),
-                        web.spec(),
-                        web.status().withHold(Optional.of(PlacementHold.NOT_SELECTED))));
-        ResourceKey settings = key(ResourceType.CONFIG_MAPS, "settings");
-        replan();
-        assertThat(desiredObjects.values()).allMatch(desired -> desired.overrides().unknown());
-
         put(ResourceType.DEPLOYMENTS, deployment("api", 1));
-        addPlacement("Deployment", "api", "p", "{'plural':'configmaps','name':'settings'}");
+        addPlacement(
+                "Deployment", "api", former.name(), "{'plural':'configmaps','name':'settings'}");
         replan();
         assertThat(desiredObjects)
                 .hasEntrySatisfying(
-                        settings, desired -> assertThat(desired.overrides().unknown()).isFalse());
+                        key(ResourceType.CONFIG_MAPS, "settings"),
+                        desired ->
+                                assertThat(desired.overrides().rules())
+                                        .extracting(OverrideRule::name)
+                                        .containsExactly("old"));
     }
 
     @Test

@@ -10,7 +10,9 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.CopyProblem;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -71,9 +73,13 @@ class PropagationOracleTest {
         var edits = new RandomEdits(store, random, stages);
         edits.populate();
         for (int step = 0; step < STEPS; step++) {
+            var labels = labelsOfMembers(store);
             edits.edit();
             disturb(edits.pick(List.copyOf(members.values())), random, edits);
             federation.advance(Duration.ZERO);
+            if (!labels.equals(labelsOfMembers(store))) {
+                federation.advance(PlacementHold.EDIT_DELAY);
+            }
             FederationSnapshot snapshot = federation.snapshot();
             assertThat(snapshot.intents().byKey())
                     .containsExactlyInAnyOrderEntriesOf(
@@ -94,6 +100,15 @@ class PropagationOracleTest {
         }
         federation.advance(Duration.ofMinutes(12));
         assertThat(federation.controllersWithMisses()).isEmpty();
+    }
+
+    private static List<Map<String, String>> labelsOfMembers(InMemoryStore store) {
+        return store
+                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .map(member -> member.content().labels())
+                .toList();
     }
 
     private static void disturb(ModelMember member, Random random, RandomEdits edits) {

@@ -322,15 +322,7 @@ public record ApplicationView(
 
     /** Returns the reason why a member would not get a copy of the workload. */
     public Optional<String> workloadDenialIn(ClusterName member) {
-        return denialIn(member)
-                .filter(CopyDenial::isOfWorkload)
-                .map(CopyDenial::reason)
-                .or(() ->
-                        placement
-                                .filter(placed ->
-                                        placed.lostItsPolicy()
-                                                && !placed.members().contains(member))
-                                .map(_ -> "no placement policy selects the workload any more"));
+        return denialIn(member).filter(CopyDenial::isOfWorkload).map(CopyDenial::reason);
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
-import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
@@ -44,6 +44,9 @@ import java.util.stream.Stream;
  */
 final class BatchScheduler {
     private final PlacementDecider decider;
+    private final ClusterCache cache;
+    private final WorkloadCache workloads;
+    private final FormerPolicies formerPolicies;
     private final GangScheduling gangs;
     private final InFlightPlacements inFlight;
     private final SchedulingView view;
@@ -83,6 +86,9 @@ final class BatchScheduler {
                         : Optional.of(new IndirectRemovals(cache, removalDelays));
         this.skipped = skipped;
         this.decider = decider;
+        this.cache = cache;
+        this.workloads = workloads;
+        this.formerPolicies = new FormerPolicies(cache, workloads, inFlight);
         this.gangs = new GangScheduling(cache, workloads);
         this.inFlight = inFlight;
         this.view = view;
@@ -94,6 +100,7 @@ final class BatchScheduler {
     void clear() {
         dependencyGrace.clear();
         nominationGrace.clear();
+        formerPolicies.recheckAll();
         removals.ifPresent(IndirectRemovals::clear);
     }
 
@@ -135,10 +142,21 @@ final class BatchScheduler {
                 .toList();
     }
 
-    /** Records that an object has lost its policy; see {@link CommitBuilder#hold}. */
-    Optional<SchedulingEffect.Commit> holdDeselected(
-            ResourceKey placement, Term term, Instant now) {
-        return commitBuilder.hold(placement, PlacementHold.NOT_SELECTED, term, now);
+    FormerPolicies formerPolicies() {
+        return formerPolicies;
+    }
+
+    /**
+     * Returns the commit that gives a placement its former policy, under which it is then
+     * scheduled.
+     */
+    Optional<SchedulingEffect.Commit> deselect(ResourceKey key, Term term, Instant now) {
+        Optional<String> former = formerPolicies.lastOf(key);
+        if (former.isEmpty()) {
+            skipped.report(key, workloads.template(key).orElseThrow(), "no policy selects it", now);
+        }
+        return former.flatMap(
+                policy -> commitBuilder.hold(key, policy, Optional.empty(), term, now));
     }
 
     /** See {@link CommitBuilder#evacuate}. */
@@ -240,6 +258,14 @@ final class BatchScheduler {
 
     private List<SchedulingEffect.Commit> commitOrHold(
             ResourceKey key, SelectedWorkload candidate, Plan plan, Term term, Instant now) {
+        if (candidate.policy().isFormer()) {
+            workQueue.onDecision(key, plan);
+            Placement current = cache.placement(key).orElseThrow();
+            return PlannedLoss.of(current, plan, cache, now)
+                    .neededPartOf(plan, current)
+                    .map(part -> commitBuilder.build(key, candidate, part, term, now))
+                    .orElseGet(() -> deselect(key, term, now).stream().toList());
+        }
         IndirectRemovals.Held held =
                 removals.flatMap(indirect -> indirect.review(key, candidate.policy(), plan, now))
                         .orElse(null);
@@ -247,10 +273,16 @@ final class BatchScheduler {
             workQueue.onDecision(key, plan);
             return commitBuilder.build(key, candidate, plan, term, now);
         }
+        // While a policy waits to take over, the rules of the previous one stay.
+        String present = cache.placement(key).orElseThrow().spec().policy();
+        String policy =
+                present.equals(plan.policy().display())
+                        ? present
+                        : formerPolicies.lastOf(key).orElse(present);
         return held
                 .part()
                 .map(part -> commitBuilder.holdPartly(key, part, held.hold(), term, now))
-                .or(() -> commitBuilder.hold(key, held.hold(), term, now))
+                .or(() -> commitBuilder.hold(key, policy, Optional.of(held.hold()), term, now))
                 .stream()
                 .toList();
     }

@@ -1,9 +1,8 @@
 package dev.portolan.scheduler.loop;
 
-import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementHold;
@@ -11,16 +10,17 @@ import dev.portolan.model.placement.PlacementHold.PendingRemoval;
 import dev.portolan.model.placement.PlacementHold.Reason;
 import dev.portolan.model.placement.PlacementHold.Trigger;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.MemberDemand;
+import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.ClusterCache.EditVersion;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +34,6 @@ import java.util.Optional;
  * thread-safe.
  */
 final class IndirectRemovals {
-    /** Ends the delay even if a program keeps relabelling the members. */
-    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
     private final ClusterCache cache;
     private final GracePeriodTimers timers;
@@ -52,12 +50,15 @@ final class IndirectRemovals {
 
     /** A decision that was not held. It passes again if its commit has to be retried. */
     private record Passed(
-            EditVersion version, Map<String, String> labels, List<ClusterReplicas> clusters) {}
+            EditVersion version,
+            Map<String, String> labels,
+            Map<ClusterName, Integer> overriddenReplicas,
+            List<ClusterReplicas> clusters) {}
 
     private record Waiting(
             PendingRemoval removal, EditVersion version, Instant since, Instant until) {}
 
-    /** The removals that count together: those of one policy, or else those of all member edits. */
+    /** The removals that count together: those of one policy, or else those of all other edits. */
     private record Edit(Optional<String> policy) {
         static Edit of(PendingRemoval removal) {
             return new Edit(
@@ -91,7 +92,12 @@ final class IndirectRemovals {
      * between them.
      */
     Optional<Held> review(ResourceKey key, PlacementPolicy policy, Plan plan, Instant now) {
-        var next = new Passed(cache.editVersion(policy), plan.workload().labels(), plan.clusters());
+        var next =
+                new Passed(
+                        cache.editVersion(policy),
+                        plan.workload().labels(),
+                        overriddenReplicas(plan.workload()),
+                        plan.clusters());
         Optional<Held> held =
                 cache.placement(key)
                         .filter(current ->
@@ -108,12 +114,9 @@ final class IndirectRemovals {
 
     private Optional<Held> review(
             Placement current, PlacementPolicy policy, Plan plan, Instant now) {
-        var loss = PlannedLoss.of(current, plan, member -> mustLeave(current, policy, member, now));
+        var loss = PlannedLoss.of(current, plan, cache, now);
         boolean hasPods = plan.workload().request().pods() > 0;
-        // A move cannot be split, and stops nothing. A protected workload follows its volumes.
-        if (loss.kept().isEmpty()
-                || (hasPods && loss.isUrgent() && loss.stoppedReplicas() == 0)
-                || cache.protectedVolumes().applicationFor(current.workload()).isPresent()) {
+        if (loss.kept().isEmpty()) {
             return Optional.empty();
         }
         // Workloads may start in a new member meanwhile, and need the objects without pods there.
@@ -123,7 +126,7 @@ final class IndirectRemovals {
                                 && plan.clusters().stream()
                                         .anyMatch(share ->
                                                 !current.members().contains(share.cluster())));
-        return triggerOf(current, policy, loss)
+        return triggerOf(current, policy, plan.workload(), loss)
                 .filter(trigger -> isIndirect(trigger, current, policy))
                 .flatMap(trigger ->
                         holdFor(current, policy, removalOf(current, trigger, policy, loss), now))
@@ -144,32 +147,15 @@ final class IndirectRemovals {
                 && !current.spec().policy().equals(plan.policy().display());
     }
 
-    private boolean mustLeave(
-            Placement current, PlacementPolicy policy, ClusterName name, Instant now) {
-        MemberCluster member = cache.members().get(name);
-        return member == null
-                || member.lostSince().isPresent()
-                || policy.spec().isEvictedFrom(member)
-                || current.status().failedMembers().contains(name)
-                || current.status().clusters().stream()
-                        .filter(report -> report.cluster().equals(name))
-                        .anyMatch(report ->
-                                report.refusal().isPresent()
-                                        || report.pendingDeadline()
-                                                .filter(at -> !now.isBefore(at))
-                                                .isPresent());
-    }
-
     /** Returns empty if no edit explains the loss. */
     private Optional<Trigger> triggerOf(
-            Placement current, PlacementPolicy policy, PlannedLoss loss) {
+            Placement current, PlacementPolicy policy, Workload workload, PlannedLoss loss) {
         if (recorded(current).isPresent()) {
             return recorded(current).map(PendingRemoval::trigger);
         }
         Passed last = lastPassed.get(current.key());
         EditVersion version = cache.editVersion(policy);
-        if (current.lostItsPolicy()
-                || !current.spec().policy().equals(policy.display())
+        if (!current.spec().policy().equals(policy.display())
                 || (last != null && last.version().policy() != version.policy())) {
             return Optional.of(Trigger.PolicyEdit);
         }
@@ -177,12 +163,22 @@ final class IndirectRemovals {
             return Optional.of(Trigger.MemberEdit);
         }
         // The edit came before this term, or the replicas had no other place until now.
-        boolean isExcluded =
-                !loss.members().stream().map(cache.members()::get).allMatch(policy.spec()::allows);
-        boolean mayBeRelabelled =
-                last == null && policy.spec().clusterAffinity().labelSelector().isPresent();
-        return Optional.of(mayBeRelabelled ? Trigger.MemberEdit : Trigger.PolicyEdit)
-                .filter(_ -> isExcluded);
+        if (!loss.members().stream().map(cache.members()::get).allMatch(policy.spec()::allows)) {
+            boolean mayBeRelabelled =
+                    last == null && policy.spec().clusterAffinity().labelSelector().isPresent();
+            return Optional.of(mayBeRelabelled ? Trigger.MemberEdit : Trigger.PolicyEdit);
+        }
+        boolean mayBeEdited =
+                last == null || !last.overriddenReplicas().equals(overriddenReplicas(workload));
+        return Optional.of(Trigger.OtherEdit)
+                .filter(_ -> mayBeEdited && loss.stoppedReplicas() > 0);
+    }
+
+    private static Map<ClusterName, Integer> overriddenReplicas(Workload workload) {
+        return Map.copyOf(
+                Maps.filterValues(
+                        Maps.transformValues(workload.overridden(), MemberDemand::replicas),
+                        count -> count != workload.replicas()));
     }
 
     /**
@@ -192,11 +188,12 @@ final class IndirectRemovals {
     private boolean isIndirect(Trigger trigger, Placement current, PlacementPolicy policy) {
         List<ResourceSelector> selectors = policy.spec().resourceSelectors();
         boolean namesOne = selectors.size() == 1 && selectors.getFirst().name().isPresent();
+        boolean takesOver =
+                !current.policyKey().map(FormerPolicy::originOf).equals(Optional.of(policy.key()));
         return cache.placesSeveral(policy)
                 || switch (trigger) {
-                    case MemberEdit -> !(namesOne && policy.spec().evictUnmatched());
-                    case PolicyEdit ->
-                            !namesOne && !current.spec().policy().equals(policy.display());
+                    case MemberEdit, OtherEdit -> !(namesOne && policy.spec().evictUnmatched());
+                    case PolicyEdit -> !namesOne && takesOver;
                 };
     }
 
@@ -218,16 +215,14 @@ final class IndirectRemovals {
         boolean hasAsked = current.isHeld(Reason.RemovalNeedsApproval);
         if (!hasAsked && now.isBefore(until)) {
             timers.wakeAt(current.key(), until);
-            return Optional.of(new PlacementHold(Reason.RemovalDelayed, Optional.of(removal)));
+            return Optional.of(new PlacementHold(Reason.RemovalDelayed, removal));
         }
         boolean isLarge =
                 hasAsked
                         || stoppedReplicas.getOrDefault(Edit.of(removal), 0L)
                                 > PlacementHold.MAX_UNAPPROVED_REPLICAS;
-        return isLarge
-                        && !removal.isApprovedBy(
-                                cache.get(PolicyMatcher.keyOf(policy)).orElseThrow().content())
-                ? Optional.of(new PlacementHold(Reason.RemovalNeedsApproval, Optional.of(removal)))
+        return isLarge && !removal.isApprovedBy(cache.get(policy.key()).orElseThrow().content())
+                ? Optional.of(new PlacementHold(Reason.RemovalNeedsApproval, removal))
                 : Optional.empty();
     }
 
@@ -239,9 +234,7 @@ final class IndirectRemovals {
         Instant until =
                 before.filter(old -> old.version().equals(version))
                         .map(Waiting::until)
-                        .orElse(
-                                Comparators.min(
-                                        now.plus(PlacementHold.EDIT_DELAY), since.plus(MAX_DELAY)));
+                        .orElse(PlacementHold.endOfDelay(since, now));
         stopWaiting(key);
         waiting.put(key, new Waiting(removal, version, since, until));
         stoppedReplicas.merge(Edit.of(removal), (long) removal.stoppedReplicas(), Long::sum);
@@ -259,6 +252,6 @@ final class IndirectRemovals {
     }
 
     private static Optional<PendingRemoval> recorded(Placement placement) {
-        return placement.status().hold().flatMap(PlacementHold::removal);
+        return placement.status().hold().map(PlacementHold::removal);
     }
 }

@@ -1,18 +1,22 @@
 package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,10 +31,11 @@ import java.util.stream.Stream;
  */
 record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUrgent) {
 
-    /**
-     * @param mustLeave tests whether a drain or a failure takes replicas off a member
-     */
-    static PlannedLoss of(Placement current, Plan plan, Predicate<ClusterName> mustLeave) {
+    static PlannedLoss of(Placement current, Plan plan, ClusterCache cache, Instant now) {
+        // A protected workload follows its volumes.
+        if (cache.protectedVolumes().applicationFor(current.workload()).isPresent()) {
+            return new PlannedLoss(List.of(), 0, true);
+        }
         Placement.Spec spec = current.spec();
         int before = spec.templateReplicas().orElse(spec.replicas());
         int after = plan.workload().replicas();
@@ -62,7 +67,7 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
             if (!leaves && missing <= 0) {
                 continue;
             }
-            if (mustLeave.test(share.cluster())) {
+            if (mustLeave(share.cluster(), current, plan, cache, now)) {
                 evacuates = true;
             } else if (leaves || shortfall > 0) {
                 kept.add(
@@ -71,10 +76,31 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
                 lost += missing;
             }
         }
-        return new PlannedLoss(
-                kept,
-                Math.clamp(shortfall, 0, lost),
-                evacuates || before != after || hasNewNeeds(current, plan.workload()));
+        int stopped = Math.clamp(shortfall, 0, lost);
+        boolean isUrgent = evacuates || before != after || hasNewNeeds(current, plan.workload());
+        // A move cannot be split, and stops nothing.
+        boolean moves = isUrgent && stopped == 0 && plan.workload().request().pods() > 0;
+        return new PlannedLoss(moves ? List.of() : kept, stopped, isUrgent);
+    }
+
+    /** Returns true if a drain, a failure or a revocation takes replicas off a member. */
+    private static boolean mustLeave(
+            ClusterName name, Placement current, Plan plan, ClusterCache cache, Instant now) {
+        MemberCluster member = cache.members().get(name);
+        return member == null
+                || member.lostSince().isPresent()
+                || plan.policy().spec().isEvictedFrom(member)
+                || !cache.permissions()
+                        .permissionFor(plan.policy(), current.workload())
+                        .allows(name)
+                || current.status().failedMembers().contains(name)
+                || current.status().clusters().stream()
+                        .filter(report -> report.cluster().equals(name))
+                        .anyMatch(report ->
+                                report.refusal().isPresent()
+                                        || report.pendingDeadline()
+                                                .filter(at -> !now.isBefore(at))
+                                                .isPresent());
     }
 
     private static boolean hasNewNeeds(Placement current, Workload workload) {
@@ -87,6 +113,22 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
 
     List<ClusterName> members() {
         return kept.stream().map(ClusterReplicas::cluster).toList();
+    }
+
+    /** Returns the decision for an object that stays where it is unless it has a cause to move. */
+    Optional<Plan> neededPartOf(Plan plan, Placement current) {
+        Placement.Spec spec = current.spec();
+        // The base revision is missing after a preemption, or if a member has unjoined.
+        boolean lacksReplicas =
+                current.status().unplaced() > 0 || spec.basedOn().equals(Revision.ZERO);
+        boolean stays =
+                ClusterReplicas.countsOnly(spec.clusters())
+                        .equals(ClusterReplicas.countsOnly(plan.clusters()));
+        if (!isUrgent && !lacksReplicas && !stays) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                stoppedReplicas == 0 && spec.request().pods() > 0 ? plan : revertIn(plan, current));
     }
 
     /** Returns the plan without this loss. */

@@ -19,7 +19,6 @@ import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.PluginResponseCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.queue.CapacityBackoff;
 import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
 import dev.portolan.scheduler.loop.queue.RetryQueue;
@@ -74,6 +73,7 @@ public final class SchedulingLoop {
     private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
     private final ExpiringObjects expiring = new ExpiringObjects(cache);
     private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
+
     private final RetryQueue retries = new RetryQueue();
     private final CapacityBackoff capacityBackoff;
     private final WorkQueue workQueue;
@@ -118,17 +118,18 @@ public final class SchedulingLoop {
         if (dueRetries.anyReleasesCapacity()) {
             workQueue.onCapacityFreed();
         }
-        PolicyMatcher matcher = cache.matcher();
+
         workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
         workQueue.addAll(scheduler.pollExpired(now));
         lastStepAt = now;
         List<SchedulingEffect> effects = new ArrayList<>();
         inputs.forEach(input -> eventAfterCommit(input).ifPresent(effects::add));
-        boolean hasMoreWork = scheduleBatch(term.get(), matcher, now, effects);
+        boolean hasMoreWork = scheduleBatch(term.get(), now, effects);
         effects.addAll(skipped.drain());
         effects.addAll(selector.dueEffects(now));
         effects.addAll(quotaReporter.dueEffects(cache, now));
         effects.addAll(expiring.dueEffects(now));
+        effects.addAll(scheduler.formerPolicies().deleteUnused());
         Optional<Instant> wakeAt =
                 Stream.of(
                                 hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
@@ -146,7 +147,7 @@ public final class SchedulingLoop {
 
     /** Schedules a manifest as a dry run, without changing any state. */
     public PlacementPreview.Result preview(Document manifest, Instant now) {
-        Optional<PlacementPolicy> policy = cache.matcher().match(manifest);
+        Optional<PlacementPolicy> policy = cache.policyFor(manifest);
         return policy.isEmpty()
                 ? new PlacementPreview.NotSelected(UnselectedObjectReporter.message(manifest))
                 : new PlacementPreview.Planned(scheduler.preview(manifest, policy.get(), now));
@@ -210,13 +211,14 @@ public final class SchedulingLoop {
         workloads.trackTemplate(event.object());
         expiring.track(key);
         deadlines.onEvent(event);
+        scheduler.formerPolicies().onEvent(event);
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING
                 || scope == WatchEventClassifier.Scope.CLUSTER_JOINED) {
             selector.recheckPolicies();
         } else if (scope == WatchEventClassifier.Scope.NAMESPACE
-                && ClusterCache.isPolicy(key.type())
+                && PlacementPolicy.isType(key.type())
                 && term.isPresent()) {
             selector.recheckPolicy(key);
         }
@@ -317,22 +319,20 @@ public final class SchedulingLoop {
      * can be adopted. A workload that is skipped as invalid keeps its placement, but can still be
      * preempted or moved off a member that it must leave.
      */
-    private boolean scheduleBatch(
-            Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
+    private boolean scheduleBatch(Term leaderTerm, Instant now, List<SchedulingEffect> effects) {
         int freeSlots = MAX_IN_FLIGHT - inFlight.size();
         List<ResourceKey> keys =
                 workQueue.poll(freeSlots, now).stream()
                         .filter(key -> isScheduled.test(key.namespace()))
                         .toList();
-        WorkloadSelector.Batch batch = selector.select(keys, matcher, now);
+        WorkloadSelector.Batch batch = selector.select(keys, now);
         List<ResourceKey> gangMembers = scheduler.missingGangMembers(batch.selected());
         gangMembers.forEach(workQueue::remove);
-        batch.add(selector.select(gangMembers, matcher, now));
+        batch.add(selector.select(gangMembers, now));
         batch.dropped().forEach(scheduler::forget);
         batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
         batch.deselected()
-                .forEach(key ->
-                        scheduler.holdDeselected(key, leaderTerm, now).ifPresent(effects::add));
+                .forEach(key -> scheduler.deselect(key, leaderTerm, now).ifPresent(effects::add));
         if (cache.adoptable().isIncomplete()) {
             batch.selected().keySet().removeIf(key -> cache.placement(key).isEmpty());
         }

@@ -10,7 +10,6 @@ import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.scheduler.loop.commit.PlacementRenderer;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.status.PolicyStatusReporter;
 import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
@@ -77,7 +76,7 @@ final class WorkloadSelector {
         policyReporter.markDirty(policy);
     }
 
-    Batch select(List<ResourceKey> placements, PolicyMatcher matcher, Instant now) {
+    Batch select(List<ResourceKey> placements, Instant now) {
         Batch batch =
                 new Batch(
                         new LinkedHashMap<>(),
@@ -102,8 +101,10 @@ final class WorkloadSelector {
                 continue;
             }
             Optional<PlacementPolicy> policy =
-                    template.flatMap(object -> matcher.match(object.content()));
-            policyReporter.recordMatch(key, policy.map(PolicyMatcher::keyOf), now);
+                    template.flatMap(object -> cache.policyFor(object.content()))
+                            .filter(found -> !found.isFormer() || outlivesPolicy(key));
+            policyReporter.recordMatch(
+                    key, policy.filter(found -> !found.isFormer()).map(PlacementPolicy::key), now);
             if (template.isEmpty() || policy.isEmpty()) {
                 drop(key, batch);
                 template.filter(_ -> cache.placement(key).isEmpty())
@@ -134,15 +135,15 @@ final class WorkloadSelector {
                 .min(Instant::compareTo);
     }
 
-    /** Holds a placement that has lost its policy, and deletes one that has lost its template. */
+    /** Keeps a placement that has lost its policy, and deletes one that has lost its template. */
     private void drop(ResourceKey key, Batch batch) {
-        skipped.forget(key);
         batch.dropped().add(key);
         if (outlivesPolicy(key)) {
             workloads.tryLoad(key);
             batch.deselected().add(key);
             return;
         }
+        skipped.forget(key);
         workloads.forget(key);
         cache.get(key)
                 .map(placement -> new SchedulingEffect.Delete(key, placement.revision()))
@@ -156,7 +157,9 @@ final class WorkloadSelector {
     private boolean outlivesPolicy(ResourceKey key) {
         if (cache.placement(key)
                 .filter(found ->
-                        !found.members().isEmpty() || !found.replicasWithVolumes().isEmpty())
+                        found.lostItsPolicy()
+                                || !found.members().isEmpty()
+                                || !found.replicasWithVolumes().isEmpty())
                 .isEmpty()) {
             return false;
         }

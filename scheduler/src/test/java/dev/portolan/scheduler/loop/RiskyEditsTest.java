@@ -9,13 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.PlacementHold.Reason;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.SchedulerProfile;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests what edits of policies and members, and missing input, do to running workloads. */
 class RiskyEditsTest {
@@ -56,7 +61,10 @@ class RiskyEditsTest {
                 .containsExactly("Placed", "NotSelected");
         electAnotherLeader();
 
-        assertThat(web().spec()).isEqualTo(before);
+        assertThat(web().spec())
+                .usingRecursiveComparison()
+                .ignoringFields("policy")
+                .isEqualTo(before);
         assertThat(web().lostItsPolicy()).isTrue();
         assertThat(web().isTrue(Placement.SCHEDULED)).isFalse();
         assertThat(harness.delete(deployment("cart", 2, "10m")).findPlacement("cart-deployment"))
@@ -65,6 +73,132 @@ class RiskyEditsTest {
         harness.apply(onGold(all()));
         assertThat(web().status().hold()).isEmpty();
         assertThat(web().isTrue(Placement.SCHEDULED)).isTrue();
+        assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).isEmpty();
+    }
+
+    @Test
+    void aDeselectedWorkloadMovesOnlyForACauseAndWithinItsLastPolicy() {
+        harness.apply(
+                onGold(all().dividing(ReplicaRule.Division.Even)), deployment("web", 6, "10m"));
+        settle();
+        editWithoutALeader(aPolicy("all").selecting("apps/v1", "Deploymnet").document());
+        harness.with(gold("par"), aCluster("rom"), aCluster("ams"));
+        settle();
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 2, "fra", 2, "lon", 2));
+
+        harness.with(gold("ams"), gold("fra").withTaint("drain", "", Taint.Effect.NoExecute));
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 2, "lon", 2, "par", 2));
+        assertThat(harness.replicasByCluster("rules-configmap"))
+                .containsOnlyKeys("ams", "lon", "par");
+
+        harness.delete(gold("lon").document());
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 3, "par", 3));
+        harness.apply(deployment("web", 0, "10m")).apply(deployment("web", 2, "10m"));
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 1, "par", 1));
+        assertThat(web().lostItsPolicy()).isTrue();
+        assertThat(web().isTrue(Placement.SCHEDULED)).isFalse();
+    }
+
+    @Test
+    void aRelabelledTemplateIgnoresLaterEditsOfItsLastPolicy() {
+        Document byLabel =
+                all().document()
+                        .edit(root ->
+                                root.withObject(
+                                                "/spec/resourceSelectors/0/labelSelector/matchLabels")
+                                        .put("managed", "yes"));
+        harness.delete(deployment("cart", 2, "10m"))
+                .apply(
+                        deployment("web", 2, "10m")
+                                .edit(root ->
+                                        root.withObject("/metadata/labels").put("managed", "yes")))
+                .apply(byLabel);
+        assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).isEmpty();
+
+        harness.apply(deployment("web", 2, "10m"))
+                .apply(
+                        byLabel.edit(
+                                root -> root.withObject("/spec/replicas").put("mode", "Divide")))
+                .apply(deployment("web", 3, "10m"));
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 3, "fra", 3, "lon", 3));
+        harness.delete(deployment("web", 3, "10m"));
+        assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderHoldsADivisionThatItDidNotSeeBeingMade() {
+        harness.apply(deployment("web", 60, "10m"));
+        editWithoutALeader(onGold(all().dividing(ReplicaRule.Division.Even)));
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "mistyped", "unlabelled"})
+    void losingAnOverrideOfManyReplicasNeedsApproval(String mistake) {
+        String more =
+                """
+                {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "more"},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                  "overrides": [{"name": "big", "clusters": {"labelSelector": {"matchLabels": {"size": "big"}}},
+                   "jsonPatch": [{"op": "replace", "path": "/spec/replicas", "value": 9}]}]}}
+                """;
+        harness.with(gold("ams").withLabel("size", "big")).apply(Document.parse(more));
+        switch (mistake) {
+            case "deleted" -> harness.delete(Document.parse(more));
+            case "mistyped" ->
+                    harness.apply(Document.parse(more.replace("Deployment", "Deploymnet")));
+            default -> harness.with(gold("ams"));
+        }
+        settle();
+        assertThat(harness.replicasByCluster(WEB)).containsEntry("ams", 9);
+        approve();
+        assertThat(harness.replicasByCluster(WEB)).containsEntry("ams", 2);
+    }
+
+    @Test
+    void aDeletedPolicyAppliesWhileItsSuccessorWaitsForApproval() {
+        harness.apply(deployment("web", 20, "10m"))
+                .with(aPolicy("rest").onClusters("fra"))
+                .delete(all().document());
+        settle();
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+        assertThat(web().policyKey().flatMap(harness.state()::get)).isPresent();
+        harness.delete(aPolicy("rest").document());
+        assertThat(web().lostItsPolicy()).isTrue();
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys(MEMBERS);
+    }
+
+    @Test
+    void aDeselectedWorkloadCanBePreempted() {
+        harness.delete(deployment("cart", 2, "10m"))
+                .delete(deployment("web", 2, "10m"))
+                .with(all().dividing(ReplicaRule.Division.Even))
+                .apply(deployment("web", 1_000, "1"));
+        int before = ClusterReplicas.total(web().spec().clusters());
+        harness.delete(all().document())
+                .with(aPolicy("bank").selecting("apps/v1", "Deployment", "bank"))
+                .apply(
+                        Document.parse(
+                                "{\"kind\": \"PriorityClass\", \"metadata\": {\"name\": \"high\"},"
+                                        + " \"value\": 9}"),
+                        deployment("bank", 1, "1")
+                                .edit(root ->
+                                        root.withObject("/spec/template/spec")
+                                                .put("priorityClassName", "high")));
+        assertThat(ClusterReplicas.total(web().spec().clusters())).isLessThan(before);
+    }
+
+    @Test
+    void aMistypedQuotaStopsNothing() {
+        Document quota =
+                Document.parse(
+                        """
+                        {"kind": "PlacementQuota", "metadata": {"namespace": "shop", "name": "tiny"},
+                         "spec": {"hard": {"pods": "1"}}}
+                        """);
+        harness.apply(quota).with(gold("par"));
+        electAnotherLeader();
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 2, "fra", 2, "lon", 2));
     }
 
     @Test
@@ -237,6 +371,11 @@ class RiskyEditsTest {
                                         .put(
                                                 PlacementHold.APPROVAL_ANNOTATION,
                                                 harness.state().revision().toString())));
+    }
+
+    private void editWithoutALeader(Document edited) {
+        harness.deliver(new SchedulingInput.LeadershipChanged(Optional.empty())).apply(edited);
+        electAnotherLeader();
     }
 
     private void electAnotherLeader() {

@@ -157,16 +157,16 @@ spec:
                       failed: {type: boolean, description: Whether the member gets only the replicas that fit nowhere else.}
                 hold:
                   type: object
-                  description: Present while the Placement keeps members that no policy asks for.
-                  required: [reason]
+                  description: Present while a removal waits.
+                  required: [reason, removal]
                   properties:
-                    reason: {type: string, enum: [NotSelected, RemovalDelayed, RemovalNeedsApproval], description: "Whether it waits for a policy, for further edits or for `portolan approve`."}
+                    reason: {type: string, enum: [RemovalDelayed, RemovalNeedsApproval], description: "Whether it waits for further edits or for `portolan approve`."}
                     removal:
                       type: object
                       description: The removal that waits.
                       required: [trigger, policy, revision]
                       properties:
-                        trigger: {type: string, enum: [PolicyEdit, MemberEdit], description: The edit that has led to it.}
+                        trigger: {type: string, enum: [PolicyEdit, MemberEdit, OtherEdit], description: The edit that has led to it.}
                         policy: {type: string, description: The policy that now selects the object.}
                         members:
                           type: array

@@ -1,8 +1,9 @@
 package dev.portolan.scheduler.loop.cache;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
@@ -10,6 +11,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -78,13 +80,8 @@ public final class ClusterCache {
                             this::recordInvalidBinding));
     private final Set<ResourceKey> skipped = new HashSet<>();
 
-    /**
-     * The errors of invalid policies, keyed by the name that Placements use in {@code spec.policy}.
-     */
-    private final Map<String, String> policyParseErrors = new HashMap<>();
-
     private final Map<ResourceKey, Integer> policyDigests = new HashMap<>();
-    private final Multiset<PolicyUse> policyUses = HashMultiset.create();
+    private final SetMultimap<PolicyUse, ResourceKey> policyUses = HashMultimap.create();
 
     /** The number of changes to the members' labels and locations. */
     private long memberEdits;
@@ -93,9 +90,9 @@ public final class ClusterCache {
     private PolicyMatcher matcher = new PolicyMatcher();
     private Revision revision = Revision.ZERO;
 
-    private record PolicyUse(String policy, boolean hasPods) {
+    private record PolicyUse(Optional<ResourceKey> policy, boolean hasPods) {
         static PolicyUse of(Placement placement) {
-            return new PolicyUse(placement.spec().policy(), placement.spec().request().pods() > 0);
+            return new PolicyUse(placement.policyKey(), placement.spec().request().pods() > 0);
         }
     }
 
@@ -122,7 +119,7 @@ public final class ClusterCache {
         services.clear();
         parseErrors.clear();
         skipped.clear();
-        policyParseErrors.clear();
+
         matcher = new PolicyMatcher();
         revision = listRevision;
     }
@@ -192,20 +189,15 @@ public final class ClusterCache {
         } else if (type.equals(ResourceType.PLACEMENTS)) {
             parse(object, ClusterCache::readPlacement)
                     .ifPresent(placement -> indexPlacement(key, placement));
-        } else if (isPolicy(type)) {
+        } else if (PlacementPolicy.isTypeOrFormer(type)) {
             permissions.putPolicy(object);
             policyDigests.put(key, Objects.hash(key, object.content().at("spec").toString()));
 
             parse(object, PlacementPolicy::read)
-                    .ifPresentOrElse(
-                            policy -> {
-                                policies.put(key, policy);
-                                matcher.add(policy);
-                            },
-                            () ->
-                                    policyParseErrors.put(
-                                            PlacementPolicy.display(key.namespace(), key.name()),
-                                            parseErrors.getOrDefault(key, "")));
+                    .ifPresent(policy -> {
+                        policies.put(key, policy);
+                        matcher.add(policy);
+                    });
         } else if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
             parse(object, PlacementQuota::read).ifPresent(quota -> quotas.put(key, quota));
         } else if (type.equals(ResourceType.PROTECTED_APPLICATIONS)) {
@@ -236,7 +228,7 @@ public final class ClusterCache {
         }
         Placement placement = interner.compact(full);
         placements.put(key, placement);
-        policyUses.add(PolicyUse.of(placement));
+        policyUses.put(PolicyUse.of(placement), key);
         if (placement.status().unplaced() > 0) {
             unplaced.add(key);
         }
@@ -247,14 +239,14 @@ public final class ClusterCache {
         objects.remove(key);
         parseErrors.remove(key);
         skipped.remove(key);
-        if (isPolicy(key.type())) {
-            policyParseErrors.remove(PlacementPolicy.display(key.namespace(), key.name()));
+        if (PlacementPolicy.isTypeOrFormer(key.type())) {
+
             Optional.ofNullable(policies.remove(key)).ifPresent(matcher::remove);
             policyDigests.remove(key);
         }
         Optional.ofNullable(placements.remove(key))
                 .map(PolicyUse::of)
-                .ifPresent(policyUses::remove);
+                .ifPresent(use -> policyUses.remove(use, key));
         unplaced.remove(key);
         permissions.removePolicy(key);
         quotas.remove(key);
@@ -273,11 +265,6 @@ public final class ClusterCache {
             parseErrors.put(object.key(), String.valueOf(e.getMessage()));
             return Optional.empty();
         }
-    }
-
-    public static boolean isPolicy(ResourceType type) {
-        return type.equals(ResourceType.PLACEMENT_POLICIES)
-                || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
     }
 
     /** Returns the store revision that the cache reflects. */
@@ -339,17 +326,56 @@ public final class ClusterCache {
     }
 
     public EditVersion editVersion(PlacementPolicy policy) {
-        return new EditVersion(
-                policyDigests.getOrDefault(PolicyMatcher.keyOf(policy), 0), memberEdits);
+        return new EditVersion(policyDigests.getOrDefault(policy.key(), 0), memberEdits);
     }
 
     /** Returns true if a policy has placed several workloads, or else several other objects. */
     public boolean placesSeveral(PlacementPolicy policy) {
-        int workloads = policyUses.count(new PolicyUse(policy.display(), true));
-        return (workloads > 0
-                        ? workloads
-                        : policyUses.count(new PolicyUse(policy.display(), false)))
-                > 1;
+        int workloads = 0;
+        int others = 0;
+        for (ResourceKey version :
+                Stream.concat(
+                                Stream.of(policy.key()),
+                                formerVersionsOf(policy.key()).map(StoredObject::key))
+                        .toList()) {
+            workloads += policyUses.get(new PolicyUse(Optional.of(version), true)).size();
+            others += policyUses.get(new PolicyUse(Optional.of(version), false)).size();
+        }
+        return (workloads > 0 ? workloads : others) > 1;
+    }
+
+    /** Returns the keys of the Placements that name a policy. */
+    public Set<ResourceKey> placedBy(ResourceKey policy) {
+
+        return Sets.union(
+                policyUses.get(new PolicyUse(Optional.of(policy), true)),
+                policyUses.get(new PolicyUse(Optional.of(policy), false)));
+    }
+
+    /**
+     * Returns the policy that selects a template, or else the {@link FormerPolicy} of its
+     * Placement.
+     */
+    public Optional<PlacementPolicy> policyFor(Document template) {
+        return matcher.match(template)
+                .or(() ->
+                        placement(Placement.key(WorkloadReader.ref(template)))
+                                .filter(Placement::lostItsPolicy)
+                                .flatMap(this::policyOf));
+    }
+
+    /** Returns the policy that made a placement, without evaluating a selector. */
+    public Optional<PlacementPolicy> policyOf(Placement placement) {
+        return placement.policyKey().map(policies::get);
+    }
+
+    /** Returns the {@link FormerPolicy} copies of a policy. */
+    public Stream<StoredObject> formerVersionsOf(ResourceKey policy) {
+        Function<String, ResourceKey> bound =
+                suffix ->
+                        new ResourceKey(
+                                FormerPolicy.TYPE, policy.namespace(), policy.name() + suffix);
+        return objects.subMap(bound.apply("#"), bound.apply("#~")).values().stream();
     }
 
     public OverridePolicies overridePolicies(Namespace namespace) {
@@ -361,8 +387,7 @@ public final class ClusterCache {
         OverridePolicies others = overridePolicies(template.namespace());
         return others.isEmpty() && !matcher().hasOverrides(template.namespace())
                 ? Overrides.NONE
-                : matcher()
-                        .match(template)
+                : policyFor(template)
                         .map(policy -> others.forPlaced(policy, template))
                         .orElse(Overrides.NONE);
     }
@@ -387,16 +412,18 @@ public final class ClusterCache {
         if (parseErrors.containsKey(placement)) {
             return Optional.of(placement + " is invalid: " + parseErrors.get(placement));
         }
-        return placement(placement)
-                .map(found -> found.spec().policy())
-                .filter(policyParseErrors::containsKey)
-                .map(policy -> policy + " is invalid: " + policyParseErrors.get(policy))
-                .or(() -> placement(placement).flatMap(this::memberParseError));
+        Placement found = placements.get(placement);
+        if (found == null || parseErrors.isEmpty()) {
+            return Optional.empty();
+        }
+        return found.policyKey()
+                .map(parseErrors::get)
+                .map(error -> found.spec().policy() + " is invalid: " + error)
+                .or(() -> memberParseError(found));
     }
 
     private Optional<String> memberParseError(Placement placement) {
         return placement.members().stream()
-                .filter(member -> !members.containsKey(member))
                 .map(MemberCluster::key)
                 .filter(parseErrors::containsKey)
                 .findFirst()

@@ -18,11 +18,10 @@ public final class SuspendedWorkloads {
                         .anyMatch(share -> isSuspended(cache, share.cluster()));
     }
 
-    /** Returns true if the template or its policy is suspended, or if it has no policy any more. */
+    /** Returns true if the template or its policy is suspended. */
     public static boolean isSuspendedEverywhere(
             ClusterCache cache, Placement placement, Document template) {
         return PropagationAnnotations.isSuspended(template)
-                || placement.lostItsPolicy()
                 || placement
                         .policyKey()
                         .filter(cache.policies()::containsKey)

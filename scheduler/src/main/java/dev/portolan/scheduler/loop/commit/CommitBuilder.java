@@ -13,6 +13,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
@@ -128,20 +129,28 @@ public final class CommitBuilder {
     }
 
     /**
-     * Returns the commit that records a hold and leaves the decision as it is, or empty if that is
-     * done or in flight. The placement and its template must exist.
+     * Returns the commit that leaves the decision as it is and says why, or empty if that is done
+     * or in flight. The placement and its template must exist.
+     *
+     * @param hold empty if no policy selects the object
      */
     public Optional<SchedulingEffect.Commit> hold(
-            ResourceKey key, PlacementHold hold, Term term, Instant now) {
+            ResourceKey key, String policy, Optional<PlacementHold> hold, Term term, Instant now) {
         Placement current = cache.placement(key).orElseThrow();
         boolean isRecorded =
-                current.status().hold().equals(Optional.of(hold))
+                current.status().hold().equals(hold)
+                        && current.spec().policy().equals(policy)
                         && !cache.isSkipped(key)
                         && cache.members().keySet().containsAll(current.members());
-        return isRecorded || inFlight.contains(key)
-                ? Optional.empty()
-                : Optional.of(
-                        commitHeld(key, cache.get(key).orElseThrow().content(), hold, term, now));
+        if (isRecorded || inFlight.contains(key)) {
+            return Optional.empty();
+        }
+        Document content =
+                cache.get(key)
+                        .orElseThrow()
+                        .content()
+                        .edit(root -> root.withObject("/spec").put("policy", policy));
+        return Optional.of(commitHeld(key, content, hold, term, now));
     }
 
     /** Returns the commit of the part of a decision that does not wait for a held removal. */
@@ -149,18 +158,20 @@ public final class CommitBuilder {
             ResourceKey key, Plan part, PlacementHold hold, Term term, Instant now) {
         PlacementRenderer.Rendered next =
                 render(key, workloads.template(key).orElseThrow(), part, List.of(), now);
-        return commitHeld(key, next.content(), hold, term, now);
+        return commitHeld(key, next.content(), Optional.of(hold), term, now);
     }
 
     private SchedulingEffect.Commit commitHeld(
-            ResourceKey key, Document content, PlacementHold hold, Term term, Instant now) {
+            ResourceKey key,
+            Document content,
+            Optional<PlacementHold> hold,
+            Term term,
+            Instant now) {
+        Condition why = PlacementRenderer.unscheduled(hold, now);
         return beginCommit(
                 key,
                 PlacementRenderer.held(content, hold, cache.members().keySet(), now),
-                warning(
-                        workloads.template(key).orElseThrow(),
-                        hold.reason().name(),
-                        hold.describe()),
+                warning(workloads.template(key).orElseThrow(), why.reason(), why.message()),
                 term);
     }
 
@@ -212,7 +223,7 @@ public final class CommitBuilder {
 
     private Optional<Plan> replan(Placement current, Instant now) {
         Workload manifest = workloads.readManifest(current.key()).orElse(null);
-        PlacementPolicy policy = cache.matcher().policyOf(current).orElse(null);
+        PlacementPolicy policy = cache.policyOf(current).orElse(null);
         if (manifest == null
                 || policy == null
                 || manifest.isPinnedToVolumes(policy)

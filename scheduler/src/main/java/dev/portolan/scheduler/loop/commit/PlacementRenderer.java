@@ -46,6 +46,10 @@ public final class PlacementRenderer {
      */
     static final String VICTIMS_PREFIX = "; makes room by preempting ";
 
+    private static final String NOT_SELECTED =
+            "no policy selects it any more, so it stays where it is, under the rules of its last"
+                    + " one; select it again, or delete it";
+
     private PlacementRenderer() {}
 
     /**
@@ -147,32 +151,12 @@ public final class PlacementRenderer {
         status.putPOJO("verdicts", next.status().verdicts());
         status.putPOJO("refusals", next.status().refusals());
         status.putPOJO("history", next.status().history());
-        setRetainedVolumes(status, next.status().retainedVolumes());
-        if (next.status().formerOrdinals().isEmpty()) {
-            status.remove("formerOrdinals");
-        } else {
-            status.putPOJO("formerOrdinals", next.status().formerOrdinals());
-        }
-        if (plan.requestsHeld()) {
-            status.put("requestsHeld", true);
-        } else {
-            status.remove("requestsHeld");
-        }
-        if (pluginResponses.isEmpty()) {
-            status.remove("opinions");
-        } else {
-            status.putPOJO("opinions", pluginResponses);
-        }
-        if (next.status().preempted() == 0) {
-            status.remove("preempted");
-        } else {
-            status.put("preempted", next.status().preempted());
-        }
-        if (nominated.isEmpty()) {
-            status.remove("nominated");
-        } else {
-            status.putPOJO("nominated", nominated);
-        }
+        putUnless(List.of(), status, "retainedVolumes", next.status().retainedVolumes());
+        putUnless(Map.of(), status, "formerOrdinals", next.status().formerOrdinals());
+        putUnless(false, status, "requestsHeld", plan.requestsHeld());
+        putUnless(List.of(), status, "opinions", pluginResponses);
+        putUnless(0, status, "preempted", next.status().preempted());
+        putUnless(List.of(), status, "nominated", nominated);
         // Serialize the tree, because readers cannot navigate into its POJO nodes.
         return new Rendered(next, Document.packed(Document.wrap(root).toBytes()));
     }
@@ -195,7 +179,7 @@ public final class PlacementRenderer {
         status.put("unplaced", before.status().unplaced() + evicted);
         status.put("preempted", before.status().preempted() + evicted);
         if (hasPersistentData) {
-            setRetainedVolumes(status, before.volumesRetainedAfter(remaining));
+            putUnless(List.of(), status, "retainedVolumes", before.volumesRetainedAfter(remaining));
         }
         status.put("reason", reason);
         status.set("history", Json.array(history));
@@ -209,11 +193,10 @@ public final class PlacementRenderer {
 
     /** Returns a placement that says why it is held. It loses only members that have unjoined. */
     static Rendered held(
-            Document content, PlacementHold hold, Set<ClusterName> joined, Instant now) {
+            Document content, Optional<PlacementHold> hold, Set<ClusterName> joined, Instant now) {
+        Condition unscheduled = unscheduled(hold, now);
         Placement before = Placement.read(content);
-        Condition unscheduled =
-                Condition.of(
-                        Placement.SCHEDULED, false, hold.reason().name(), hold.describe(), now);
+
         ObjectNode root = content.mutableCopy();
         if (!joined.containsAll(before.members())) {
             overrideClusters(
@@ -225,7 +208,9 @@ public final class PlacementRenderer {
         ObjectNode status = root.withObject("/status");
         status.remove("nominated");
         status.put("reason", unscheduled.message());
-        status.set("hold", Json.tree(hold));
+        hold.ifPresentOrElse(
+                held -> status.set("hold", Json.tree(held)), () -> status.remove("hold"));
+
         status.set("conditions", Json.array(unscheduled.mergeInto(before.status().conditions())));
         return Rendered.of(root);
     }
@@ -280,10 +265,7 @@ public final class PlacementRenderer {
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
         ObjectNode root = stored.content().mutableCopy();
         overrideClusters(root, clusters);
-        root.withObject("/spec").remove("ordinals");
-        if (!ordinals.isEmpty()) {
-            root.withObject("/spec").set("ordinals", Json.tree(new TreeMap<>(ordinals)));
-        }
+        putUnless(Map.of(), root.withObject("/spec"), "ordinals", new TreeMap<>(ordinals));
         ObjectNode status = root.withObject("/status");
         status.put("unplaced", unplaced);
         status.put("reason", reason);
@@ -370,15 +352,29 @@ public final class PlacementRenderer {
                 : List.of();
     }
 
-    private static void setRetainedVolumes(ObjectNode status, List<ClusterReplicas> retained) {
-        if (retained.isEmpty()) {
-            status.remove("retainedVolumes");
+    /** Sets a field, or removes it if it has its default. */
+    private static <T> void putUnless(T defaultValue, ObjectNode parent, String field, T value) {
+        if (value.equals(defaultValue)) {
+            parent.remove(field);
         } else {
-            status.set("retainedVolumes", Json.array(retained));
+            parent.set(field, Json.tree(Map.of(field, value)).get(field));
         }
     }
 
+    /** Returns the condition of a placement that is held, or else deselected. */
+    static Condition unscheduled(Optional<PlacementHold> hold, Instant now) {
+        return Condition.of(
+                Placement.SCHEDULED,
+                false,
+                hold.map(held -> held.reason().name()).orElse(Placement.NOT_SELECTED),
+                hold.map(PlacementHold::describe).orElse(NOT_SELECTED),
+                now);
+    }
+
     private static Condition scheduledCondition(Plan plan, Instant now) {
+        if (plan.policy().isFormer() && plan.unplaced() == 0) {
+            return unscheduled(Optional.empty(), now);
+        }
         String reason =
                 plan.unplaced() == 0
                         ? "Placed"

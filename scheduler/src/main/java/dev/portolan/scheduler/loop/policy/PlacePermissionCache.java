@@ -71,7 +71,7 @@ public final class PlacePermissionCache {
                 object.kind().equals("Namespace")
                         ? Namespace.of(object.name())
                         : object.namespace();
-        PolicyAuthor author = authors.get(PolicyMatcher.keyOf(policy));
+        PolicyAuthor author = authors.get(policy.key());
         if (author == null) {
             boolean privileged = namespace.isSystem() || PRIVILEGED_KINDS.contains(object.kind());
             return privileged && !policy.namespace().isNone()

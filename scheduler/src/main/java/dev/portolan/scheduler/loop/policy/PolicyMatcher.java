@@ -5,13 +5,10 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -32,18 +29,16 @@ public final class PolicyMatcher {
 
     private final Multiset<Namespace> withOverrides = HashMultiset.create();
 
-    private final Map<String, PlacementPolicy> byDisplayName = new HashMap<>();
-
     /** Adds a policy whose earlier version, if any, has been removed. */
     public void add(PlacementPolicy policy) {
-        byDisplayName.put(policy.display(), policy);
+
         byNamespace.put(policy.namespace(), policy);
         expressionCosts.remove(policy.namespace());
         withOverrides.add(policy.namespace(), policy.spec().overrides().size());
     }
 
     public void remove(PlacementPolicy policy) {
-        byDisplayName.remove(policy.display());
+
         byNamespace.remove(policy.namespace(), policy);
         expressionCosts.remove(policy.namespace());
         withOverrides.remove(policy.namespace(), policy.spec().overrides().size());
@@ -59,23 +54,6 @@ public final class PolicyMatcher {
                         firstMatch(object.namespace(), object).stream(),
                         firstMatch(Namespace.NONE, object).stream())
                 .min(PlacementPolicy.PRECEDENCE);
-    }
-
-    /**
-     * Returns the policy that made a placement. Unlike {@link #match}, this evaluates no selector.
-     */
-    public Optional<PlacementPolicy> policyOf(Placement placement) {
-        return Optional.ofNullable(byDisplayName.get(placement.spec().policy()));
-    }
-
-    /** Returns the key under which a policy is stored. */
-    public static ResourceKey keyOf(PlacementPolicy policy) {
-        return new ResourceKey(
-                policy.namespace().isNone()
-                        ? ResourceType.CLUSTER_PLACEMENT_POLICIES
-                        : ResourceType.PLACEMENT_POLICIES,
-                policy.namespace(),
-                policy.name());
     }
 
     /** Returns the highest estimated CEL cost among a namespace's policies. */
@@ -94,7 +72,7 @@ public final class PolicyMatcher {
 
     private Optional<PlacementPolicy> firstMatch(Namespace namespace, Document object) {
         return byNamespace.get(namespace).stream()
-                .filter(policy -> policy.selects(object))
+                .filter(policy -> !policy.isFormer() && policy.selects(object))
                 .findFirst();
     }
 }

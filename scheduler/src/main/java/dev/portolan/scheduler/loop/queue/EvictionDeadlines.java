@@ -7,6 +7,7 @@ import com.google.common.collect.TreeMultimap;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
@@ -54,7 +55,7 @@ public final class EvictionDeadlines {
             if (!lostMembers().equals(lostSince)) {
                 reset();
             }
-        } else if (ClusterCache.isPolicy(key.type())
+        } else if (PlacementPolicy.isType(key.type())
                 && !lostSince.isEmpty()
                 && WatchEventClassifier.differs(event, "spec")) {
             if (key.namespace().isNone()) {
@@ -110,7 +111,6 @@ public final class EvictionDeadlines {
                 .flatMap(share -> Stream.ofNullable(lostSince.get(share.cluster())))
                 .flatMap(since ->
                         cache
-                                .matcher()
                                 .policyOf(placement)
                                 .flatMap(policy -> policy.spec().unreachableToleration())
                                 .map(since::plus)

@@ -8,6 +8,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.OverridePolicy;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -82,32 +83,15 @@ public final class WatchEventClassifier {
             Scope clusterScope = classifyClusterEvent(event, cache);
             return AdoptableWorkloads.affectsDecisions(event) ? Scope.EVERYTHING : clusterScope;
         }
-        if (ClusterCache.isPolicy(type) || OverridePolicy.isType(type)) {
+        if (PlacementPolicy.isType(type) || OverridePolicy.isType(type)) {
 
-            if (!differs(event, "spec")
-                    && !differs(event, "status", PolicyAuthor.FIELD)
-                    && !differs(
-                            event, "metadata", "annotations", PlacementHold.APPROVAL_ANNOTATION)) {
-                return Scope.NOTHING;
-            }
-            // A tenant's selectors are evaluated only at its turn in the fair queue.
-            if (!event.object().key().namespace().isNone()) {
-                return Scope.NAMESPACE;
-            }
-            return OverridePolicy.isType(type) ? Scope.OVERRIDDEN : Scope.EVERYTHING;
+            return classifyPolicyEvent(event);
         }
         if (type.equals(ResourceType.PLACEMENT_QUOTAS)) {
             return differs(event, "spec") ? Scope.QUOTA : Scope.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENTS)) {
-            // A status change can free capacity for unplaced replicas, because a reservation counts
-            // against every node pool until its pods are seen running.
-            return (differs(event, "spec") || refusalsDiffer(event))
-                    ? Scope.PLACEMENT
-                    : (differs(event, "status", "nominated")
-                                    || differs(event, "status", "clusters"))
-                            ? Scope.UNPLACED
-                            : Scope.NOTHING;
+            return classifyPlacementEvent(event);
         }
         if (type.equals(ResourceType.PRIORITY_CLASSES)
                 && (differs(event, "value") || differs(event, "globalDefault"))) {
@@ -147,6 +131,31 @@ public final class WatchEventClassifier {
                         && (differsAsTemplate(event) || OutgoingPods.endsUpdate(event, cache))
                 ? Scope.OBJECT
                 : Scope.NOTHING;
+    }
+
+    private static Scope classifyPolicyEvent(WatchEvent event) {
+        if (!differs(event, "spec")
+                && !differs(event, "status", PolicyAuthor.FIELD)
+                && !differs(event, "metadata", "annotations", PlacementHold.APPROVAL_ANNOTATION)) {
+            return Scope.NOTHING;
+        }
+        // A tenant's selectors are evaluated only at its turn in the fair queue.
+        if (!event.object().key().namespace().isNone()) {
+            return Scope.NAMESPACE;
+        }
+        return OverridePolicy.isType(event.object().key().type())
+                ? Scope.OVERRIDDEN
+                : Scope.EVERYTHING;
+    }
+
+    private static Scope classifyPlacementEvent(WatchEvent event) {
+        // A status change can free capacity for unplaced replicas, because a reservation counts
+        // against every node pool until its pods are seen running.
+        return (differs(event, "spec") || refusalsDiffer(event))
+                ? Scope.PLACEMENT
+                : (differs(event, "status", "nominated") || differs(event, "status", "clusters"))
+                        ? Scope.UNPLACED
+                        : Scope.NOTHING;
     }
 
     /** Returns true if members that were closed to moving replicas may be open again. */
@@ -245,7 +254,7 @@ public final class WatchEventClassifier {
      * Returns true if the event changes the field at {@code path}. Creations and deletions always
      * count as changes.
      */
-    static boolean differs(WatchEvent event, String... path) {
+    public static boolean differs(WatchEvent event, String... path) {
         if (event.type() != WatchEvent.Type.MODIFIED || event.previous().isEmpty()) {
             return true;
         }

@@ -130,7 +130,9 @@ public final class WorkQueue {
                 changedDependencies.put(placement, event.object());
             }
             case PLACEMENT -> {
-                if (!inFlight.matchesStored(key, cache.placement(key))) {
+                // A deselection is committed without a decision.
+                if (!inFlight.matchesStored(key, cache.placement(key))
+                        || cache.placement(key).filter(Placement::lostItsPolicy).isPresent()) {
                     queue.add(key);
                 }
                 if (WatchEventClassifier.differs(event, "spec", "clusters")) {
@@ -236,7 +238,7 @@ public final class WorkQueue {
     private boolean isExempt(ResourceKey key, Predicate<PlacementPolicy.Spec> optsOut) {
         Optional<Placement> placement = inFlight.get(key).or(() -> cache.placement(key));
         return placement
-                .flatMap(cache.matcher()::policyOf)
+                .flatMap(cache::policyOf)
                 .filter(policy -> optsOut.test(policy.spec()))
                 .filter(policy -> isSettled(placement.orElseThrow(), policy))
                 .isPresent();

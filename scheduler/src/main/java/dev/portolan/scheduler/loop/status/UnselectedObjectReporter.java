@@ -2,7 +2,6 @@ package dev.portolan.scheduler.loop.status;
 
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class UnselectedObjectReporter {
     static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
-    public static final String REASON = PlacementHold.Reason.NotSelected.name();
+    public static final String REASON = Placement.NOT_SELECTED;
 
     private record PendingWarning(ResourceKey template, Instant dueAt) {}
 

@@ -8,7 +8,10 @@ import dev.portolan.model.cluster.RemovalCause.Reason;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.FormerPolicy;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -69,7 +72,26 @@ final class RemovalRecorder {
         } else if (after.isEmpty()) {
             recorder.onDeleted(before);
         }
+        if (PlacementPolicy.isType(type)
+                && after.filter(next -> hasSameSelectors(before.content(), next)).isEmpty()) {
+            recorder.copyPolicy(before);
+        }
         return recorder.state;
+    }
+
+    private static boolean hasSameSelectors(Document before, Document after) {
+        return before.at("spec", "resourceSelectors").equals(after.at("spec", "resourceSelectors"));
+    }
+
+    /** Stores a {@link FormerPolicy}, unless that would delay the deletion of its namespace. */
+    private void copyPolicy(StoredObject policy) {
+        Namespace namespace = policy.key().namespace();
+        if (state.get(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                .filter(found -> ObjectFields.isTerminating(found.content()))
+                .isEmpty()) {
+            Document copy = FormerPolicy.of(policy.content());
+            put(new ResourceKey(FormerPolicy.TYPE, namespace, copy.name()), copy);
+        }
     }
 
     /** An unreadable Placement decides nothing, and must not fail the state machine. */
@@ -127,6 +149,13 @@ final class RemovalRecorder {
 
     private void onPlacement(StoredObject stored, Placement before, Optional<Document> content) {
         Optional<Placement> after = content.flatMap(RemovalRecorder::read);
+        // A policy that is unchanged, as after an edit of the template, has no copy yet.
+        after.filter(next -> !next.spec().policy().equals(before.spec().policy()))
+                .flatMap(Placement::policyKey)
+                .filter(copy -> state.get(copy).isEmpty())
+                .map(FormerPolicy::originOf)
+                .flatMap(state::get)
+                .ifPresent(this::copyPolicy);
         if (content.isPresent() && after.filter(next -> sendsDifferently(before, next)).isEmpty()) {
             return;
         }
@@ -291,8 +320,11 @@ final class RemovalRecorder {
 
     /** An unchanged record gets a new revision too, so that its pending collection conflicts. */
     private void put(Removal removal) {
-        ResourceKey key = Removal.key(removal.template());
-        FederationState.Change change = state.put(key, state.get(key), removal.toDocument().pack());
+        put(Removal.key(removal.template()), removal.toDocument().pack());
+    }
+
+    private void put(ResourceKey key, Document content) {
+        FederationState.Change change = state.put(key, state.get(key), content);
         state = change.next();
         events.add(change.event());
     }
