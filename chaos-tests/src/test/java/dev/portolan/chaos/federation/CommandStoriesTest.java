@@ -85,6 +85,24 @@ final class CommandStoriesTest {
     }
 
     @Test
+    void aClaimThatIsDeletedBeforeARestoreHasEndedIsFilledAgain() {
+        federation.play(
+                new Act.Apply("orders"),
+                WATCH,
+                new Act.Outage("beta", VirtualMember.Fault.POWER_OFF, 120),
+                new Act.Outage("gamma", VirtualMember.Fault.POWER_OFF, 120),
+                new Act.Recover(RecoveryOperation.Type.Restore, ""),
+                new Act.Wait(80));
+        ResourceKey restore =
+                federation.operator.list(ResourceType.RECOVERY_OPERATIONS).getFirst().key();
+        assertThat(status(restore, "message")).contains("waiting until a replica holds");
+
+        federation.play(new Act.DeleteProtectedClaim("alpha"), WATCH);
+
+        assertThat(status(restore, "phase")).isEqualTo("Failed");
+    }
+
+    @Test
     void snapshotsOutlastTheirNamespaceUntilTheyArePurged() {
         federation.play(
                 new Act.Apply("orders"),
@@ -97,6 +115,20 @@ final class CommandStoriesTest {
         federation.play(new Act.PurgeRetainedCopies(), WATCH);
         assertThat(federation.operator.list(ResourceType.RETAINED_COPIES)).isEmpty();
         federation.play(new Act.Apply("orders"));
+    }
+
+    @Test
+    void aRestoreOfADeletedProtectionWaitsUntilItIsDeletedAgain() {
+        federation.play(
+                new Act.Apply("orders"),
+                WATCH,
+                new Act.BackUp(),
+                new Act.Delete(Manifests.PROTECTED),
+                WATCH,
+                new Act.Restore(0),
+                new Act.Resume());
+
+        assertThat(federation.leader().control().isStale()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.controller.ControllerFailures;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
+import dev.portolan.replication.lifecycle.StaleVolumeCheck;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +79,9 @@ final class Convergence {
             federation.members.forEach(federation.commands::allowAdoption);
             federation.commands.run(new Act.ApproveWave());
             federation.commands.run(new Act.RetryRollout());
+            if (federation.intent.protectionEnds() > 0) {
+                cleanUpFormerProtection();
+            }
             List<String> problems = problems();
             if (!problems.isEmpty() && federation.intent.hasLostState()) {
                 deleteSurplusStrays();
@@ -85,6 +90,26 @@ final class Convergence {
             if (!problems.isEmpty() && federation.clock.instant().isAfter(deadline)) {
                 throw new Violation(Violation.Invariant.CONVERGES, String.join("; ", problems));
             }
+        }
+    }
+
+    /** Follows the guides where only a person can know what an ended protection has left behind. */
+    private void cleanUpFormerProtection() {
+        if (federation.leader().control().status().preview().stream()
+                .flatMap(preview -> preview.blockers().stream())
+                .anyMatch(blocker ->
+                        blocker.reason() == ControlState.Blocker.Reason.PrimaryUnconfirmed)) {
+            operator.delete(Manifests.PROTECTED);
+        }
+        if (operator.get(Manifests.PROTECTED)
+                .map(ProtectedApplication::read)
+                .filter(application -> StaleVolumeCheck.isOnHold(application.status()))
+                .isPresent()) {
+            federation.members.stream()
+                    .filter(member -> member.get(Manifests.workload("orders")).isEmpty())
+                    .forEach(member ->
+                            federation.commands.run(
+                                    new Act.DeleteProtectedClaim(member.name.value())));
         }
     }
 
@@ -175,15 +200,15 @@ final class Convergence {
     private void checkImages(Document template, List<String> problems) {
         JsonNode image = template.node().at("/spec/template/spec/containers/0/image");
         for (VirtualMember member : federation.members) {
-            member.get(Manifests.keyOf(template))
-                    .filter(copy ->
-                            Commands.isManaged(copy)
-                                    && !copy.content()
+            member.list(ResourceType.PODS).stream()
+                    .filter(pod ->
+                            pod.content().text("metadata", "labels", "app").equals(template.name())
+                                    && !pod.content()
                                             .node()
-                                            .at("/spec/template/spec/containers/0/image")
+                                            .at("/spec/containers/0/image")
                                             .equals(image))
-                    .ifPresent(copy ->
-                            problems.add(copy.key() + " lacks " + image + " in " + member.name));
+                    .forEach(pod ->
+                            problems.add(pod.key() + " lacks " + image + " in " + member.name));
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.portolan.chaos.federation;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -13,7 +16,6 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.agent.SimulatedAgent;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +37,8 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
     /** The agents whose VolumeGroup is gone. Their nodes still have the snapshots. */
     private final Map<ClusterName, SimulatedAgent> retired = new TreeMap<>();
 
-    /** The UID of the claim that each agent has last used. */
-    private final Map<SimulatedAgent, String> volumes = new HashMap<>();
+    /** The UID that each agent has last seen of each claim. */
+    private final Table<SimulatedAgent, ResourceKey, String> volumes = HashBasedTable.create();
 
     VirtualVolumeGroup(
             ResourceKey key,
@@ -122,7 +124,7 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
             member.put(claim, root -> root.set("spec", storage.toClaimSpec()));
         }
         String uid = member.get(claim).orElseThrow().content().uid();
-        String former = volumes.put(agent, uid);
+        String former = volumes.put(agent, claim, uid);
         // Without a snapshot, there is nothing that a new volume could displace.
         if (former != null && !former.equals(uid) && !agent.hasNoSnapshot()) {
             agent.replaceVolume();

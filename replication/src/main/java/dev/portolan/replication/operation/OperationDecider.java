@@ -1,10 +1,12 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.recovery.GroupDecision;
@@ -133,6 +135,10 @@ public final class OperationDecider {
         ApplicationView view = context.view();
         Instant now = context.now().wall();
         RecoveryOperation.Status status = operation.status();
+        if (view.groups().stream().anyMatch(group -> hasLostNewVolume(group, status))) {
+            // A running operation would keep every restore from filling the volume.
+            return status.failed("Aborted", application.reason(), now);
+        }
         if (operation.spec().restore().isPresent()) {
             return RestoreProgress.follow(context, status, application, decisions);
         }
@@ -168,6 +174,17 @@ public final class OperationDecider {
             return followPlannedMove(view, status, application, now);
         }
         return awaitGrant(status, application, now);
+    }
+
+    /** Returns true if the primary has lost a volume after the operation has promoted it. */
+    private static boolean hasLostNewVolume(
+            ApplicationView.GroupView group, RecoveryOperation.Status status) {
+        Epoch start = status.startEpochs().getOrDefault(group.name().group(), Epoch.NONE);
+        return group.primaryStatus()
+                .filter(primary -> primary.host().writer().compareTo(start) > 0)
+                .flatMap(VolumeGroupStatus::obstacle)
+                .filter(Obstacle::meansVolumeLost)
+                .isPresent();
     }
 
     /** Returns the status of a failover that has no grant yet. */
