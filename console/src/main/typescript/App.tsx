@@ -4,6 +4,7 @@ import { useSuggestions } from "./api/hooks";
 import { isRelayed, setToken, token } from "./api/session";
 import { currentRoute, href, navigate } from "./route";
 import { toggleTheme } from "./theme";
+import { PauseBanner } from "./ui/PauseBanner";
 import { DnsView } from "./views/DnsView";
 import { EventsView } from "./views/EventsView";
 import { MembersView } from "./views/MembersView";
@@ -83,6 +84,7 @@ export function App({ user }: { user: string }) {
           title="Switch between light and dark"
         />
       </header>
+      <PauseBanner />
       <main>
         <View key={route.namespace} {...route} />
       </main>

@@ -311,6 +311,16 @@ test("the daemon's own port takes a bearer token, and its policy blocks other ho
   await direct.close();
 });
 
+test("a banner shows a pause", async () => {
+  const state = { apiVersion: "portolan.dev/v1alpha1", kind: "ControlState", metadata: { name: "federation" } };
+  const banner = page.getByText("paused, because an administrator");
+  apply({ ...state, spec: { paused: true } });
+  await banner.waitFor();
+  await screenshot(page, "paused");
+  apply({ ...state, spec: { paused: false } });
+  await banner.waitFor({ state: "detached" });
+});
+
 test("the page says so when it is no longer live", async () => {
   await admin.stop();
   assert.equal(existsSync(redirect), false);

@@ -58,6 +58,7 @@ const PORTOLAN = "apis/portolan.dev/v1alpha1";
 /** The paths of collections. The empty namespace stands for all. */
 export const paths = {
   members: `${PORTOLAN}/memberclusters`,
+  controlStates: `${PORTOLAN}/controlstates`,
   namespaces: "api/v1/namespaces",
   placements: collection(PORTOLAN, "placements"),
   rollouts: collection(PORTOLAN, "rollouts"),

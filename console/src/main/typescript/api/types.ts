@@ -41,6 +41,11 @@ export interface MemberCluster extends ApiObject {
   };
 }
 
+export interface ControlState extends ApiObject {
+  spec?: { paused?: boolean };
+  status?: { stale?: { cause: "Restored" | "Overtaken" } };
+}
+
 export interface WorkloadReference {
   apiVersion?: string;
   kind: string;

@@ -1,184 +1,136 @@
 package dev.portolan.controller;
 
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore.Subscription;
-import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.WatchEvent;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * A slow pass over the keys of other controllers, which finds the changes that woke no key. A key
- * counts as missed if it still differs before the next pass, and its controller has neither run it
- * since nor plans to. It is then woken. Thread-safe.
+ * A slow pass over the resting keys of one reconciler, which finds the changes that woke no key. It
+ * runs each key, and drops the writes as if they had conflicted. If the key still wants to write
+ * after {@link #GRACE}, and nothing has woken it, it counts as missed. Thread-safe.
  */
-public final class ControllerAudit {
+public final class ControllerAudit<K> {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerAudit.class);
 
     static final int KEYS_PER_STEP = 100;
     static final Duration STEP_INTERVAL = Duration.ofSeconds(10);
-
-    /** The pause before each pass. It outlasts a failing write and its longest backoff. */
     static final Duration PASS_INTERVAL = Duration.ofMinutes(5);
 
-    private final MeterRegistry metrics;
-    private final Map<String, Watched<?>> watched = new ConcurrentHashMap<>();
-    private final Listeners<String> started = new Listeners<>();
+    /** The time in which a change that is on its way wakes its key. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
 
-    public ControllerAudit(MeterRegistry metrics) {
-        this.metrics = metrics;
+    private static final int MAX_REMEMBERED_KEYS = 10_000;
+
+    private enum Check {
+        FIRST,
+        SECOND
     }
 
-    /** Returns the reconciler that a controller must run in order to be audited. */
-    public <K> Reconciler<K> watch(String controller, AuditedReconciler<K> reconciler) {
-        return new Watched<>(controller, reconciler);
+    private final Reconciler<K> reconciler;
+    private final Predicate<K> exists;
+    private final Consumer<Object> onMissed;
+    private final Map<K, Check> checks = new ConcurrentHashMap<>();
+
+    /** The keys of the next pass, unless the reconciler lists its own. */
+    private final Set<K> remembered = ConcurrentHashMap.newKeySet();
+
+    // Owned by the driver's thread.
+    private Iterator<K> pass = Collections.emptyIterator();
+    private long dueNanos = -1;
+
+    ControllerAudit(Reconciler<K> reconciler, Predicate<K> exists, Consumer<Object> onMissed) {
+        this.reconciler = reconciler;
+        this.exists = exists;
+        this.onMissed = onMissed;
     }
 
-    /** Returns the controller that runs the audit. Its keys are the names of the others. */
-    public Controller<String> controller() {
-        return Controller.of(
-                "audit",
-                Controller.Concurrency.PER_NAMESPACE,
-                _ -> ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()),
-                _ -> new Steps());
+    /** Returns a function that logs and counts the keys that a controller has missed. */
+    public static Consumer<Object> reporter(String controller, MeterRegistry metrics) {
+        Counter missed =
+                Counter.builder("portolan.controller.missed")
+                        .description("Differences that the audit found, and that no change queued.")
+                        .tag("controller", controller)
+                        .register(metrics);
+        return key -> {
+            missed.increment();
+            LOG.warn("event=change-missed controller={} key=\"{}\"", controller, key);
+        };
     }
 
-    private final class Steps implements Reconciler<String> {
-        @Override
-        public List<Subscription> subscribe(Consumer<String> enqueue) {
-            Subscription subscription = started.add(enqueue);
-            watched.keySet().forEach(enqueue);
-            return List.of(subscription);
-        }
+    long dueNanos() {
+        return dueNanos;
+    }
 
-        @Override
-        public ReconcileResult reconcile(String controller) {
-            Watched<?> found = watched.get(controller);
-            return found == null ? ReconcileResult.DONE : ReconcileResult.after(found.step());
+    /** Returns the keys to {@link #check} now. The first call starts the clock. */
+    List<K> poll(long nowNanos) {
+        if (nowNanos < dueNanos) {
+            return List.of();
+        }
+        if (dueNanos >= 0 && !pass.hasNext()) {
+            List<K> known = List.copyOf(remembered);
+            known.forEach(remembered::remove);
+            pass = reconciler.auditedKeys(known);
+        }
+        List<K> keys = Lists.newArrayList(Iterators.limit(pass, KEYS_PER_STEP));
+        dueNanos = nowNanos + (pass.hasNext() ? STEP_INTERVAL : PASS_INTERVAL).toNanos();
+        return keys;
+    }
+
+    /** Queues a key, unless it is going to run anyway. */
+    void check(K key, ReconcileQueue<K> queue, long nowNanos) {
+        if (queue.isAtRest(key)) {
+            checks.put(key, Check.FIRST);
+            queue.add(key, nowNanos);
         }
     }
 
-    private enum KeyState {
-        QUEUED,
-        /** The key runs, or has left a timer or a retry. */
-        STARTED,
-        SUSPECT
+    void onWoken(K key) {
+        checks.remove(key);
     }
 
-    private final class Watched<K> implements Reconciler<K> {
-        private final String name;
-        private final AuditedReconciler<K> reconciler;
-        private final Counter missed;
-
-        /** Has no entry for a key at rest. */
-        private final Map<K, KeyState> states = new ConcurrentHashMap<>();
-
-        private volatile Consumer<K> wake = _ -> {};
-
-        // Owned by step, whose calls never overlap.
-        private final Deque<K> suspects = new ArrayDeque<>();
-        private @Nullable Iterator<K> pass = Collections.emptyIterator();
-
-        Watched(String name, AuditedReconciler<K> reconciler) {
-            this.name = name;
-            this.reconciler = reconciler;
-            missed =
-                    Counter.builder("portolan.controller.missed")
-                            .description(
-                                    "Differences that the audit found, and that no change had"
-                                            + " queued.")
-                            .tag("controller", name)
-                            .register(metrics);
+    ReconcileResult reconcile(K key) throws InterruptedException {
+        Check check = checks.get(key);
+        if (remembered.size() < MAX_REMEMBERED_KEYS && (check == null || exists.test(key))) {
+            remembered.add(key);
         }
-
-        @Override
-        public List<ResourceType> types() {
-            return reconciler.types();
+        if (check == null) {
+            return reconciler.reconcile(key);
         }
-
-        @Override
-        public boolean watchesAllTypes() {
-            return reconciler.watchesAllTypes();
-        }
-
-        @Override
-        public void observe(WatchEvent event, Consumer<K> enqueue) {
-            reconciler.observe(event, recording(enqueue));
-        }
-
-        @Override
-        public List<Subscription> subscribe(Consumer<K> enqueue) {
-            wake = recording(enqueue);
-            List<Subscription> subscriptions = new ArrayList<>(reconciler.subscribe(wake));
-            subscriptions.add(() -> watched.remove(name, this));
-            watched.put(name, this);
-            started.publish(name);
-            return subscriptions;
-        }
-
-        private Consumer<K> recording(Consumer<K> enqueue) {
-            return key -> {
-                states.put(key, KeyState.QUEUED);
-                enqueue.accept(key);
-            };
-        }
-
-        @Override
-        public ReconcileResult reconcile(K key) throws InterruptedException {
-            states.put(key, KeyState.STARTED);
-            ReconcileResult result = reconciler.reconcile(key);
-            if (result.delay().isEmpty() && !result.retry()) {
-                states.remove(key, KeyState.STARTED);
+        try {
+            boolean differs = reconciler.differs(key);
+            ReconcileResult result =
+                    differs && check == Check.FIRST
+                            ? ReconcileResult.DONE
+                            : reconciler.reconcile(key);
+            if (!differs && result.writes().isEmpty()) {
+                return result;
+            }
+            if (check == Check.FIRST) {
+                checks.replace(key, Check.SECOND);
+                return ReconcileResult.after(GRACE);
+            }
+            // A direct write may have woken the key itself.
+            if (differs || checks.containsKey(key)) {
+                onMissed.accept(key);
             }
             return result;
-        }
-
-        /** Checks the next suspects or keys, and returns the time until the next step. */
-        Duration step() {
-            if (pass == null && !suspects.isEmpty()) {
-                for (int count = 0; count < KEYS_PER_STEP && !suspects.isEmpty(); count++) {
-                    confirm(suspects.remove());
-                }
-                return STEP_INTERVAL;
-            }
-            Iterator<K> keys = pass == null ? reconciler.allKeys() : pass;
-            pass = keys.hasNext() ? keys : null;
-            for (int count = 0; count < KEYS_PER_STEP && keys.hasNext(); count++) {
-                K key = keys.next();
-                if (!states.containsKey(key)
-                        && reconciler.differs(key)
-                        && states.putIfAbsent(key, KeyState.SUSPECT) == null) {
-                    suspects.add(key);
-                }
-            }
-            return pass == null ? PASS_INTERVAL : STEP_INTERVAL;
-        }
-
-        private void confirm(K key) {
-            if (states.remove(key, KeyState.SUSPECT)
-                    && reconciler.differs(key)
-                    && !states.containsKey(key)) {
-                missed.increment();
-                LOG.warn("event=change-missed controller={} key=\"{}\"", name, key);
-                wake.accept(key);
-            }
+        } finally {
+            checks.remove(key, check);
         }
     }
 }

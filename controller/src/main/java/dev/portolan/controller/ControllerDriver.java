@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -45,6 +46,7 @@ final class ControllerDriver<K> {
     private final ThreadFactory workerThreads;
     private final Timer duration;
     private final Counter errors;
+    private final Consumer<Object> onMissed;
     private final long startNanos = System.nanoTime();
 
     // All guarded by this, whose monitor the dispatcher waits on.
@@ -59,6 +61,7 @@ final class ControllerDriver<K> {
     ControllerDriver(Controller<K> controller, ControllerRuntime.Ports ports) {
         this.controller = controller;
         this.ports = ports;
+        onMissed = ControllerAudit.reporter(controller.name(), ports.metrics());
         queue = new ReconcileQueue<>(controller);
         workerThreads = Thread.ofVirtual().name(controller.name() + "-worker").factory();
         dispatcher =
@@ -187,7 +190,8 @@ final class ControllerDriver<K> {
                             ports.store(),
                             ports.events(),
                             ports.failures(),
-                            errors::increment);
+                            errors::increment,
+                            onMissed);
         }
 
         void run() throws InterruptedException {
@@ -225,16 +229,22 @@ final class ControllerDriver<K> {
         }
 
         private void dispatch() throws InterruptedException {
-            synchronized (ControllerDriver.this) {
-                listed = true;
-                while (!ended && isLeaderIn(term)) {
+            while (true) {
+                // The reconciler's code must not run under the driver's lock.
+                List<K> audited = reconciler.audit.poll(nowNanos());
+                synchronized (ControllerDriver.this) {
+                    listed = true;
+                    if (ended || !isLeaderIn(term)) {
+                        return;
+                    }
+                    audited.forEach(key -> reconciler.audit.check(key, queue, nowNanos()));
                     queue.pollOverdue(nowNanos()).ifPresent(this::interrupt);
                     startDue();
                     // No reconciliation that starts later can be overdue before then, so none has
                     // to wake this thread.
                     wakeNanos =
                             Math.min(
-                                    queue.nextWakeNanos(),
+                                    Math.min(queue.nextWakeNanos(), reconciler.audit.dueNanos()),
                                     nowNanos() + ReconcileQueue.TIMEOUT.toNanos());
                     TimeUnit.NANOSECONDS.timedWait(ControllerDriver.this, wakeNanos - nowNanos());
                 }
@@ -297,6 +307,7 @@ final class ControllerDriver<K> {
         private void add(K key) {
             synchronized (ControllerDriver.this) {
                 if (!ended) {
+                    reconciler.audit.onWoken(key);
                     queue.add(key, nowNanos());
                 }
             }

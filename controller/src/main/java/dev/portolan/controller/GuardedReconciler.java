@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A controller's reconciler for one term, whose failures affect only their key. It makes the writes
@@ -38,6 +39,8 @@ final class GuardedReconciler<K> {
 
     /** Writes that share one log entry, and so one fsync and one round of replication. */
     private static final int BATCH_SIZE = 32;
+
+    final ControllerAudit<K> audit;
 
     private final Controller<K> controller;
     private final Reconciler<K> reconciler;
@@ -58,12 +61,18 @@ final class GuardedReconciler<K> {
             ResourceStore store,
             EventSink events,
             ControllerFailures failures,
-            Runnable onError) {
+            Runnable onError,
+            Consumer<Object> onMissed) {
         this.controller = controller;
         this.reconciler = controller.reconcilers().apply(term);
         this.store = store;
         this.onError = onError;
         this.failures = failures;
+        Predicate<K> exists =
+                key ->
+                        store.get(controller.subject().apply(key), ReadConsistency.LOCAL)
+                                .isPresent();
+        audit = new ControllerAudit<>(reconciler, exists, onMissed);
         skipped =
                 new SkippedObjectReporter(
                         events,
@@ -113,7 +122,7 @@ final class GuardedReconciler<K> {
 
     ReconcileResult reconcile(K key) {
         try {
-            ReconcileResult result = reconciler.reconcile(key);
+            ReconcileResult result = audit.reconcile(key);
             boolean allWritten = true;
             for (List<Write> batch : Lists.partition(result.writes(), BATCH_SIZE)) {
                 if (!tryWriteTogether(batch)) {

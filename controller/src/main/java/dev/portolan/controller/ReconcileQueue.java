@@ -156,6 +156,13 @@ final class ReconcileQueue<K> {
         return overdue.size();
     }
 
+    boolean isAtRest(K key) {
+        return !(working.containsKey(key)
+                || overdue.contains(key)
+                || timers.containsKey(key)
+                || isReady(key));
+    }
+
     /** Keeps the earlier of two timers. A delay beyond the range of a long never ends. */
     private void schedule(K key, long nowNanos, Duration delay) {
         long dueNanos =

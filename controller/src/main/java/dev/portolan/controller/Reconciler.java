@@ -4,6 +4,7 @@ import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -51,4 +52,20 @@ public interface Reconciler<K> {
      * @throws InterruptedException if the term ends, or the call takes more than two minutes
      */
     ReconcileResult reconcile(K key) throws InterruptedException;
+
+    /**
+     * Returns the keys for one pass of the {@link ControllerAudit}, which can take hours. Override
+     * it to find keys that were never woken, or to leave out those that must not run without a
+     * change.
+     *
+     * @param reconciled keys that have run before
+     */
+    default Iterator<K> auditedKeys(List<K> reconciled) {
+        return reconciled.iterator();
+    }
+
+    /** Tells the audit whether a key would now make a write that its result does not show. */
+    default boolean differs(K key) {
+        return false;
+    }
 }

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.Write;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -25,7 +30,7 @@ class ControllerAuditTest {
     private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     private final Loop loop = new Loop();
 
-    private static final class Loop implements AuditedReconciler<Integer> {
+    private static final class Loop implements Reconciler<Integer> {
         final Set<Integer> outdated = new HashSet<>();
         Consumer<Integer> wake = _ -> {};
         boolean fails;
@@ -47,7 +52,7 @@ class ControllerAuditTest {
         }
 
         @Override
-        public Iterator<Integer> allKeys() {
+        public Iterator<Integer> auditedKeys(List<Integer> reconciled) {
             return IntStream.range(0, 250).iterator();
         }
 
@@ -83,6 +88,48 @@ class ControllerAuditTest {
     }
 
     @Test
+    void aWakeUpWithinTheGracePeriodIsNoMiss() {
+        VirtualTimeDriver driver = start(Duration.ZERO);
+        loop.outdated.add(0);
+        driver.advance(ControllerAudit.PASS_INTERVAL.plusSeconds(1));
+        loop.wake.accept(0);
+        driver.advance(TWO_PASSES);
+
+        assertThat(missed()).isZero();
+    }
+
+    @Test
+    void auditsAReconcilerThatKnowsNothingOfIt() {
+        ResourceKey key = ScriptedReconciler.key("shop", "wanted");
+        try (var store = new InMemoryStore()) {
+            var deaf =
+                    new Reconciler<ResourceKey>() {
+                        @Override
+                        public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+                            enqueue.accept(key);
+                            return List.of();
+                        }
+
+                        @Override
+                        public ReconcileResult reconcile(ResourceKey wanted) {
+                            return store.get(wanted, ReadConsistency.LOCAL).isPresent()
+                                    ? ReconcileResult.DONE
+                                    : ReconcileResult.write(
+                                            List.of(Write.create(wanted, Document.empty())));
+                        }
+                    };
+            VirtualTimeDriver driver =
+                    start(store, Controller.of("test", Controller.Concurrency.PER_KEY, _ -> deaf));
+            driver.advance(TWO_PASSES);
+            var _ = store.write(new Write.Delete(key, Optional.empty()));
+            driver.advance(TWO_PASSES);
+
+            assertThat(missed()).isOne();
+            assertThat(store.get(key, ReadConsistency.LOCAL)).isPresent();
+        }
+    }
+
+    @Test
     void aKeyThatBacksOffIsNoMiss() {
         VirtualTimeDriver driver = start(Duration.ZERO);
         loop.fails = true;
@@ -103,21 +150,24 @@ class ControllerAuditTest {
     }
 
     private VirtualTimeDriver start(Duration batchDelay) {
-        var audit = new ControllerAudit(metrics);
+
         Controller<Integer> controller =
                 Controller.of(
                         "test",
                         Controller.Concurrency.PER_KEY,
                         key -> ScriptedReconciler.key("shop", "k" + key),
-                        _ -> audit.watch("test", loop));
-        return new VirtualTimeDriver(
-                new InMemoryStore(),
-                new Term(1),
-                (_, _, _, _) -> {},
-                List.of(controller.withBatchDelay(batchDelay), audit.controller()));
+                        _ -> loop);
+        return start(new InMemoryStore(), controller.withBatchDelay(batchDelay));
+    }
+
+    private VirtualTimeDriver start(InMemoryStore store, Controller<?> controller) {
+        var driver =
+                new VirtualTimeDriver(store, new Term(1), (_, _, _, _) -> {}, List.of(controller));
+        driver.audit(metrics);
+        return driver;
     }
 
     private double missed() {
-        return metrics.get("portolan.controller.missed").counter().count();
+        return metrics.counter("portolan.controller.missed", "controller", "test").count();
     }
 }

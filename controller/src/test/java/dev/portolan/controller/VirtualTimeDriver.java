@@ -8,6 +8,8 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
+import io.micrometer.core.instrument.MeterRegistry;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -31,6 +33,7 @@ public final class VirtualTimeDriver {
     private final List<Session<?>> sessions = new ArrayList<>();
     private final Optional<Replay> replay;
     private long nowNanos;
+    private @Nullable MeterRegistry auditMetrics;
 
     /**
      * The settings of a long simulation.
@@ -77,6 +80,13 @@ public final class VirtualTimeDriver {
                 controller -> sessions.add(new Session<>(controller, term, events, failures)));
     }
 
+    /**
+     * Turns the {@link ControllerAudit} on. It is off by default, because its repairs hide bugs.
+     */
+    public void audit(MeterRegistry metrics) {
+        auditMetrics = metrics;
+    }
+
     /** Ends the term, and the reconcilers' subscriptions. */
     public void stop() {
         for (Session<?> session : sessions) {
@@ -102,9 +112,7 @@ public final class VirtualTimeDriver {
         runUntilIdle();
         while (nowNanos < endNanos) {
             nowNanos =
-                    sessions.stream()
-                            .mapToLong(session -> session.queue.nextWakeNanos())
-                            .reduce(endNanos, Math::min);
+                    sessions.stream().mapToLong(Session::nextWakeNanos).reduce(endNanos, Math::min);
             runUntilIdle();
         }
     }
@@ -136,9 +144,24 @@ public final class VirtualTimeDriver {
                 EventSink events,
                 ControllerFailures failures) {
             reconciler =
-                    new GuardedReconciler<>(controller, term, store, events, failures, () -> {});
+                    new GuardedReconciler<>(
+                            controller,
+                            term,
+                            store,
+                            events,
+                            failures,
+                            () -> {},
+                            key ->
+                                    ControllerAudit.reporter(controller.name(), auditMetrics)
+                                            .accept(key));
             queue = new ReconcileQueue<>(controller);
             subscriptions = reconciler.subscribe(this::enqueue);
+        }
+
+        long nextWakeNanos() {
+            return auditMetrics == null
+                    ? queue.nextWakeNanos()
+                    : Math.min(queue.nextWakeNanos(), reconciler.audit.dueNanos());
         }
 
         boolean step() {
@@ -149,6 +172,12 @@ public final class VirtualTimeDriver {
                         .sorted(replay.orElseThrow().order())
                         .forEach(key -> queue.add(key, nowNanos));
                 unordered.clear();
+            }
+            if (auditMetrics != null) {
+                reconciler
+                        .audit
+                        .poll(nowNanos)
+                        .forEach(key -> reconciler.audit.check(key, queue, nowNanos));
             }
             Optional<K> next = queue.poll(nowNanos);
             next.ifPresent(key -> queue.finish(key, reconciler.reconcile(key), nowNanos));
@@ -209,6 +238,7 @@ public final class VirtualTimeDriver {
         }
 
         private void enqueue(K key) {
+            reconciler.audit.onWoken(key);
             if (replay.isPresent()) {
                 unordered.add(key);
             } else {

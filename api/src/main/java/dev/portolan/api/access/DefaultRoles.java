@@ -59,7 +59,7 @@ public final class DefaultRoles {
                     readWithStatus("policy", "poddisruptionbudgets"),
                     readWithStatus("resource.k8s.io", "resourceclaims"),
                     rule(READ, "resource.k8s.io", "resourceclaimtemplates"),
-                    rule(READ, ResourceType.PORTOLAN_GROUP, "memberclusters"));
+                    rule(READ, ResourceType.PORTOLAN_GROUP, "memberclusters controlstates"));
 
     private static final List<RbacRule> EDIT =
             List.of(

@@ -5,6 +5,7 @@ import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -73,8 +74,16 @@ final class PolicyTargetWarnings implements AdmissionCheck {
             List<ResourceSelector> selectors,
             Stream<ClusterName> clusters) {
         List<String> warnings = new ArrayList<>();
-        // The policy of a whole namespace or release is meant to be applied before its objects.
-        if (input.object().items("spec", "resourceSelectors").stream()
+        boolean isGenerated =
+                input.object().has("metadata", "ownerReferences")
+                        || input.object()
+                                .has(
+                                        "metadata",
+                                        "annotations",
+                                        PropagationAnnotations.TRANSLATED_FROM);
+        // A generated policy, or that of a whole namespace or release, precedes its objects.
+        if (!isGenerated
+                && input.object().items("spec", "resourceSelectors").stream()
                         .allMatch(entry -> entry.has("kind"))
                 && selectors.stream().noneMatch(selector -> matchesAnyObject(selector, input))) {
             warnings.add(

@@ -108,7 +108,8 @@ final class PlacementApiFixture implements AutoCloseable {
                         node.events(),
                         PlacementApiFixture::schedule,
                         PlacementPluginClient.none(),
-                        clock);
+                        clock,
+                        _ -> {});
         schedulingLoop.start();
         server =
                 GrpcApiServer.start(

@@ -148,7 +148,8 @@ final class BareRelay implements WatchListener {
                         control.events(),
                         Scheduler.standard(),
                         new GrpcPluginClient(),
-                        clock)
+                        clock,
+                        _ -> {})
                 .start();
     }
 

@@ -107,7 +107,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                             node.events(),
                             Scheduler.standard(),
                             PlacementPluginClient.none(),
-                            clock);
+                            clock,
+                            _ -> {});
             drivers.add(driver);
             driver.start();
         }

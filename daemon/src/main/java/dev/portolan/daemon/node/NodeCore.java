@@ -6,6 +6,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.QuotaEnforcer;
+import dev.portolan.controller.ControllerAudit;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
@@ -86,7 +87,8 @@ record NodeCore(
                                 telemetry.events(),
                                 telemetry.timed(Scheduler.standard()),
                                 lifecycle.add("plugins", new GrpcPluginClient()),
-                                clock));
+                                clock,
+                                ControllerAudit.reporter("scheduler", telemetry.registry())));
         var moves = new RebalancePlanner(Rebalancer.standard(), control::state, clock);
         var ports =
                 new LeaderLoops.Ports(

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 
 /** The annotations with which a template controls its own propagation. */
 public final class PropagationAnnotations {
+    /** Names the source of a translated object that cannot have an owner reference. */
+    public static final String TRANSLATED_FROM = "portolan.dev/translated-from";
+
     /** Holds back all writes and deletes of the template's copies if set to {@code "true"}. */
     public static final String SUSPEND = "portolan.dev/suspend";
 

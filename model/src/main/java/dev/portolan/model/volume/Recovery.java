@@ -24,7 +24,7 @@ import java.util.Optional;
  *     lostUntil} reflects it
  * @param startTime the time at which the old primary was found not ready or was asked to stop
  * @param durationSeconds the time from the start until the new primary was writable, rounded up
- * @param outageStart for a failover, the last time at which the application is known to have run
+ * @param outageStart the last time at which the application is known to have run
  * @param outageSeconds the time from then until a pod was ready in the new primary, rounded up
  */
 @RecordBuilder
@@ -138,7 +138,7 @@ public record Recovery(
         return withOutageSeconds(outageStart.map(start -> secondsBetween(start, now)));
     }
 
-    /** Returns the sentence that reports a failover's whole outage, once that has ended. */
+    /** Returns the sentence that reports the whole outage, once that has ended. */
     public Optional<String> describeOutage() {
         return outageStart.flatMap(start ->
                 outageSeconds.map(seconds ->

@@ -13,6 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -41,6 +43,12 @@ public final class ApplySummary implements Reconciler<ClusterName> {
                         enqueue.accept(member);
                     }
                 }));
+    }
+
+    /** Each run writes a log line. */
+    @Override
+    public Iterator<ClusterName> auditedKeys(List<ClusterName> reconciled) {
+        return Collections.emptyIterator();
     }
 
     @Override

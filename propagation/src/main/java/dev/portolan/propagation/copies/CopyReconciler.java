@@ -5,8 +5,8 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 
-import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Brings one object in one member to its desired state, and publishes why it cannot. */
-public final class CopyReconciler implements AuditedReconciler<CopyKey> {
+public final class CopyReconciler implements Reconciler<CopyKey> {
     private static final Duration UNOBSERVED_RECHECK = Duration.ofSeconds(1);
 
     private final LeaderContext leader;
@@ -193,7 +193,7 @@ public final class CopyReconciler implements AuditedReconciler<CopyKey> {
     }
 
     @Override
-    public Iterator<CopyKey> allKeys() {
+    public Iterator<CopyKey> auditedKeys(List<CopyKey> reconciled) {
         return Iterators.concat(
                 Iterators.transform(List.copyOf(members.keySet()).iterator(), this::keysIn));
     }

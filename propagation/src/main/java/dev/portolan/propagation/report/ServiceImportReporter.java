@@ -1,7 +1,7 @@
 package dev.portolan.propagation.report;
 
-import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -33,8 +33,7 @@ import java.util.function.Consumer;
  * ServiceExport. It reads stored objects only, so that an unreachable or not yet observed member
  * removes no import.
  */
-public record ServiceImportReporter(LeaderContext leader)
-        implements AuditedReconciler<ResourceKey> {
+public record ServiceImportReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
     private static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
     private static final List<ResourceType> TYPES =
             List.of(ResourceType.SERVICE_EXPORTS, ResourceType.SERVICE_IMPORTS);
@@ -58,7 +57,7 @@ public record ServiceImportReporter(LeaderContext leader)
     }
 
     @Override
-    public Iterator<ResourceKey> allKeys() {
+    public Iterator<ResourceKey> auditedKeys(List<ResourceKey> reconciled) {
         FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
         Set<ResourceKey> keys = new TreeSet<>();
         TYPES.forEach(
@@ -67,11 +66,6 @@ public record ServiceImportReporter(LeaderContext leader)
             keys.add(service.key(ResourceType.SERVICE_IMPORTS));
         }
         return keys.iterator();
-    }
-
-    @Override
-    public boolean differs(ResourceKey key) {
-        return !reconcile(key).writes().isEmpty();
     }
 
     private Optional<Write> plan(ResourceKey key, FederationSnapshot snapshot) {

@@ -1,7 +1,7 @@
 package dev.portolan.propagation.report;
 
-import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.ReconcileResult;
+import dev.portolan.controller.Reconciler;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.TemplateRef;
@@ -38,8 +38,7 @@ import java.util.stream.Stream;
 /**
  * Writes the status of one template and of its Placement. Every write has a revision precondition.
  */
-public record TemplateStatusReporter(LeaderContext leader)
-        implements AuditedReconciler<ResourceKey> {
+public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(TemplateStatusReporter.class);
 
     /** The first observation of a member without a copy wakes no template. */
@@ -63,25 +62,16 @@ public record TemplateStatusReporter(LeaderContext leader)
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return leader.withSnapshot(
-                snapshot -> reconcile(key, snapshot, member -> report(key, member)));
+        return leader.withSnapshot(snapshot -> reconcile(key, snapshot));
     }
 
     @Override
-    public Iterator<ResourceKey> allKeys() {
+    public Iterator<ResourceKey> auditedKeys(List<ResourceKey> reconciled) {
         FederationSnapshot snapshot = leader.feed().current().orElse(FederationSnapshot.EMPTY);
         return List.copyOf(snapshot.intents().byKey().keySet()).iterator();
     }
 
-    @Override
-    public boolean differs(ResourceKey key) {
-        return !leader.withSnapshot(snapshot -> reconcile(key, snapshot, _ -> {}))
-                .writes()
-                .isEmpty();
-    }
-
-    private ReconcileResult reconcile(
-            ResourceKey key, FederationSnapshot snapshot, Consumer<UnhealthyMember> onFailed) {
+    private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
         Instant now = leader.clock().instant();
         if (snapshot.intents().orphansPods(key)) {
             return mayHaveCopies(key, snapshot, leader.reportedViews().all())
@@ -106,7 +96,7 @@ public record TemplateStatusReporter(LeaderContext leader)
             return ReconcileResult.DONE;
         }
         ApplicationFailover.Result failover = planner.failover(key);
-        failover.newlyFailed().forEach(onFailed);
+        failover.newlyFailed().forEach(member -> report(key, member));
         ReconcileResult result = ReconcileResult.write(writes);
         // A member's refusal of pods is forgotten after a time.
         Stream<Instant> retries =

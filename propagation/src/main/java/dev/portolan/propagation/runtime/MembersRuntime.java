@@ -4,7 +4,6 @@ import com.google.common.base.Ticker;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
-import dev.portolan.controller.ControllerAudit;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.Reconciler;
@@ -118,7 +117,6 @@ public final class MembersRuntime implements AutoCloseable {
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
     private final PauseGate gate;
-    private final ControllerAudit audit;
 
     private final MemberSessions sessions;
 
@@ -140,7 +138,7 @@ public final class MembersRuntime implements AutoCloseable {
         sessions = new MemberSessions(writes);
         leadership = ports.leadership();
         events = ports.events();
-        audit = new ControllerAudit(ports.metrics());
+
         this.federation = federation;
         this.options = options;
         this.clock = clock;
@@ -236,10 +234,7 @@ public final class MembersRuntime implements AutoCloseable {
                                 new DerivedObjectsReconciler(
                                         contextOf(term),
                                         member -> connections.connection(member).catalog())),
-                ofCopies(
-                        "copies",
-                        term -> audit.watch("copies", copies(term, writes, extensions, applies))),
-                audit.controller(),
+                ofCopies("copies", term -> copies(term, writes, extensions, applies)),
                 ofMembers("apply-summary", _ -> new ApplySummary(applies))
                         .withBatchDelay(ApplySummary.PERIOD),
                 ofCopies(
@@ -261,20 +256,12 @@ public final class MembersRuntime implements AutoCloseable {
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
-                ofReports(
-                                "template-status",
-                                leader ->
-                                        audit.watch(
-                                                "template-status",
-                                                new TemplateStatusReporter(leader)))
+                ofReports("template-status", TemplateStatusReporter::new)
                         .withBatchDelay(STATUS_DELAY),
                 ofReports("member-services", ServiceReporter::new),
                 LoadBalancerResolver.of(store, events, InetAddress::getAllByName),
                 RemotePeerReconciler.of(this::contextOf, sessions::verifiedConnection, writes),
-                ofReports(
-                        "service-imports",
-                        leader ->
-                                audit.watch("service-imports", new ServiceImportReporter(leader))),
+                ofReports("service-imports", ServiceImportReporter::new),
                 Controller.of(
                         "rollouts",
                         Concurrency.PER_NAMESPACE,

@@ -10,9 +10,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 
-import dev.portolan.controller.AuditedReconciler;
 import dev.portolan.controller.Controller;
-import dev.portolan.controller.ControllerAudit;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.controller.VirtualTimeDriver;
@@ -58,6 +56,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +94,7 @@ final class ModelFederation implements CopyWriter {
     private final VirtualTimeDriver driver;
     private final Instant start;
     private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-    private final ControllerAudit audit = new ControllerAudit(metrics);
+
     private final Map<String, List<ResourceStore.Subscription>> subscriptions = new HashMap<>();
 
     ModelFederation(ResourceStore store, Map<ClusterName, ModelMember> members, Instant start) {
@@ -124,7 +123,6 @@ final class ModelFederation implements CopyWriter {
                         events,
                         List.of(
                                 FederationFeed.controller(_ -> leader.feed()),
-                                audit.controller(),
                                 counted(
                                         "derived",
                                         MemberCluster::key,
@@ -158,12 +156,11 @@ final class ModelFederation implements CopyWriter {
                                         "rollouts",
                                         key -> key,
                                         new RolloutController(leader, store, MetricSource.NONE))));
+        driver.audit(metrics);
     }
 
     private <K> Controller<K> counted(
-            String name, Function<K, ResourceKey> subject, Reconciler<K> plain) {
-        Reconciler<K> reconciler =
-                plain instanceof AuditedReconciler<K> audited ? audit.watch(name, audited) : plain;
+            String name, Function<K, ResourceKey> subject, Reconciler<K> reconciler) {
         return Controller.of(
                 name,
                 Controller.Concurrency.PER_NAMESPACE,
@@ -173,6 +170,16 @@ final class ModelFederation implements CopyWriter {
                             @Override
                             public List<ResourceType> types() {
                                 return reconciler.types();
+                            }
+
+                            @Override
+                            public Iterator<K> auditedKeys(List<K> reconciled) {
+                                return reconciler.auditedKeys(reconciled);
+                            }
+
+                            @Override
+                            public boolean differs(K key) {
+                                return reconciler.differs(key);
                             }
 
                             @Override
@@ -205,7 +212,7 @@ final class ModelFederation implements CopyWriter {
 
     /** Returns the controllers in which the audit has found a missed change. */
     List<String> controllersWithMisses() {
-        return metrics.get("portolan.controller.missed").counters().stream()
+        return metrics.find("portolan.controller.missed").counters().stream()
                 .filter(counter -> counter.count() > 0)
                 .map(counter -> counter.getId().getTag("controller"))
                 .toList();

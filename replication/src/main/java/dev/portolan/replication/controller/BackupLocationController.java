@@ -49,7 +49,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,6 +147,12 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 && event.changes(application -> application.at("status", "lastBackup"))) {
             enqueue.accept(key);
         }
+    }
+
+    /** A bucket changes without notice, and each location is polled anyway. */
+    @Override
+    public Iterator<ResourceKey> auditedKeys(List<ResourceKey> reconciled) {
+        return Collections.emptyIterator();
     }
 
     @Override

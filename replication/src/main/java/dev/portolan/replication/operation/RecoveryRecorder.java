@@ -90,7 +90,25 @@ public final class RecoveryRecorder {
                                             .map(move::pausedAfter)
                                             .orElse(move));
         }
+        recovery = recovery.map(move -> move.withOutageStart(outageStart(context, move, raises)));
         return status.withRecoveries(recovery, before.lastRecovery(), suspended);
+    }
+
+    /** A failover that interrupts a move may show that the outage began before that. */
+    private static Optional<Instant> outageStart(
+            RecoveryContext context, Recovery move, List<ReplicationEffect.RaiseEpoch> raises) {
+        Optional<Instant> known =
+                context.view().application().status().recovery().flatMap(Recovery::outageStart);
+        if (known.isPresent()
+                && raises.stream()
+                        .noneMatch(raise -> raise.cause() instanceof GrantCause.Failover)) {
+            return known;
+        }
+        Stream<Instant> lastRuns =
+                context.view().groups().stream()
+                        .filter(group -> group.grant().isPresent())
+                        .map(group -> lastKnownToRun(context, group).orElse(move.startTime()));
+        return Stream.concat(known.stream(), lastRuns).min(Comparator.naturalOrder());
     }
 
     /** Ends an open outage. That of a workload that is scaled to zero has no length. */
@@ -268,12 +286,7 @@ public final class RecoveryRecorder {
                                         raise.primary(),
                                         start))
                         .granted(raise.primary(), raise.expected().next(), raise.floor());
-        Instant lastRun = lastKnownToRun(context, group).orElse(start);
-        granted =
-                granted.withOutageStart(
-                        recovery.map(move -> move.outageStart().orElse(move.startTime()))
-                                .filter(lastRun::isAfter)
-                                .or(() -> Optional.of(lastRun)));
+
         return Optional.of(
                 context.policy().sharedStorage().isPresent()
                         ? granted.withType(RecoveryOperation.Type.Failover)
@@ -281,9 +294,8 @@ public final class RecoveryRecorder {
     }
 
     /**
-     * Returns the start of a failover's outage. A member is found not ready long after it has
-     * failed, so for one that does not answer, it is the later of its last heartbeat and its last
-     * snapshot.
+     * Returns the start of an outage. A member is found not ready long after it has failed, so for
+     * one that does not answer, it is the later of its last heartbeat and its last snapshot.
      */
     private static Optional<Instant> lastKnownToRun(RecoveryContext context, GroupView group) {
         ClusterName primary = group.grant().orElseThrow().primary();

@@ -76,6 +76,7 @@ final class RestoreRecord {
                         RecoveryOperation.Type.Restore, primary, primary, record.startTime())
                 .granted(primary, grant.epoch(), point.generation())
                 .rolledBack(lostAfter)
+                .withOutageStart(record.outageStart())
                 .fencedAt(record.lostUntil().orElse(now))
                 .completedAt(now);
     }

@@ -11,6 +11,7 @@ import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.GrantCause;
+import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.S3Bucket;
@@ -180,6 +181,12 @@ class BackupIT {
         assertThat(journal("lon")).hasContent("good");
         assertThat(failover.recovery().orElseThrow().lostAfter())
                 .contains(failover.restorePoints().get("data").time());
+        Recovery recovery = failover.recovery().orElseThrow();
+        assertThat(recovery.outageStart().orElseThrow()).isBeforeOrEqualTo(recovery.startTime());
+        federation.reportPods("lon", 1, 1);
+        awaitStatus(
+                federation,
+                status -> status.lastRecovery().flatMap(Recovery::outageSeconds).isPresent());
         awaitListed(2);
     }
 

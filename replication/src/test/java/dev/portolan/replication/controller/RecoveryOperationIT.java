@@ -52,6 +52,15 @@ class RecoveryOperationIT {
             assertThat(Files.readAllBytes(WriterPod.journalOf(federation, "zrh")))
                     .isEqualTo(fra.content());
             federation.startLeader(2);
+            assertThat(move.outageStart()).contains(move.startTime());
+            federation.reportPods("zrh", 1, 1);
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                    .status()
+                                    .lastRecovery()
+                                    .flatMap(Recovery::outageSeconds)
+                                    .isPresent());
             await().during(Duration.ofSeconds(3))
                     .atMost(TIMEOUT)
                     .until(() -> federation.status().epoch().equals(new Epoch(2)));

@@ -17,12 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 
 /** Describes a scheduling decision as a whole, in one sentence. Immutable. */
 public final class PlanSummary {
-    private static final Pattern EXCLUSION =
-            Pattern.compile("; \\d+ (cluster is|clusters are) excluded [^;]*");
 
     private final ClusterRanking ranking;
     private final ReplicaAllocation allocation;
@@ -38,13 +35,6 @@ public final class PlanSummary {
         this.context = ranking.context();
         this.replicas = context.request().workload().replicas();
         this.exclusions = ranking.filterResults().countRejections(c -> !allocation.isChosen(c));
-    }
-
-    /**
-     * Removes the counts of excluded clusters from a summary. They change whenever a member joins.
-     */
-    public static String withoutExclusions(String summary) {
-        return EXCLUSION.matcher(summary).replaceAll("");
     }
 
     String describe(List<ClusterReplicas> clusters) {

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -75,6 +76,7 @@ public final class SchedulingLoop {
     private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
 
     private final RetryQueue retries = new RetryQueue();
+    private final PlacementAudit audit = new PlacementAudit(cache, workloads);
     private final CapacityBackoff capacityBackoff;
     private final WorkQueue workQueue;
     private final BatchScheduler scheduler;
@@ -143,6 +145,27 @@ public final class SchedulingLoop {
                         .flatMap(Optional::stream)
                         .min(Instant::compareTo);
         return new SchedulingStep(effects, wakeAt);
+    }
+
+    /**
+     * Takes a further step for the suspects of the {@link PlacementAudit}, if the loop is idle. No
+     * input and no timer explains its decisions, so each counts as missed.
+     */
+    public Optional<SchedulingStep> audit(Consumer<Object> onMissed) {
+        if (term.isEmpty()
+                || inFlight.size() > 0
+                || workQueue.hasReady()
+                || retries.nextDeadline().isPresent()) {
+            return Optional.empty();
+        }
+        List<ResourceKey> suspects = audit.pollSuspects(lastStepAt);
+        if (suspects.isEmpty()) {
+            return Optional.empty();
+        }
+        workQueue.addAll(suspects);
+        SchedulingStep step = step(List.of(), lastStepAt);
+        suspects.stream().filter(inFlight::contains).forEach(onMissed);
+        return Optional.of(step);
     }
 
     /** Schedules a manifest as a dry run, without changing any state. */

@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Runs the {@link SchedulingLoop} on one virtual thread, feeds it by listing and watching the
@@ -55,6 +56,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     private final Leadership leadership;
     private final PlacementDecider decider;
     private final InstantSource clock;
+    private final Consumer<Object> onMissed;
     private final SchedulingEffectRunner runner;
     private final BlockingQueue<Message> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private final Thread thread;
@@ -80,7 +82,9 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
             EventSink events,
             PlacementDecider decider,
             PlacementPluginClient plugins,
-            InstantSource clock) {
+            InstantSource clock,
+            Consumer<Object> onMissed) {
+        this.onMissed = onMissed;
         this.store = store;
         this.leadership = leadership;
         this.decider = decider;
@@ -233,14 +237,18 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
                 message = i < QUEUE_CAPACITY ? queue.poll() : null;
             }
             if (!inputs.isEmpty()) {
-                SchedulingStep step = loop.step(inputs, clock.instant());
+                perform(loop.step(inputs, clock.instant()));
                 inputs.clear();
-                wakeAt = step.wakeAt();
-                runner.run(
-                        step.effects(),
-                        input -> enqueueBlocking(new Message.EffectResult(session, input)));
+                loop.audit(onMissed).ifPresent(this::perform);
             }
             previews.nextRound().forEach(request -> completePreview(loop, request));
+        }
+
+        private void perform(SchedulingStep step) {
+            wakeAt = step.wakeAt();
+            runner.run(
+                    step.effects(),
+                    input -> enqueueBlocking(new Message.EffectResult(session, input)));
         }
 
         /**

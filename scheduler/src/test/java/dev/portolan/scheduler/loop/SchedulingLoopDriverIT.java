@@ -51,7 +51,8 @@ final class SchedulingLoopDriverIT {
                             events.add(object.key().name() + " " + reason),
                     new FirstFitDecider(),
                     PlacementPluginClient.none(),
-                    InstantSource.system());
+                    InstantSource.system(),
+                    _ -> {});
 
     @AfterEach
     void close() {

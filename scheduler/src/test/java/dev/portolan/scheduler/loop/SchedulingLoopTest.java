@@ -22,6 +22,8 @@ import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 
@@ -30,9 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests when the scheduling loop creates, updates and deletes Placements, with a fake scheduling
@@ -47,6 +51,45 @@ final class SchedulingLoopTest {
         return aPolicy("all")
                 .selecting("apps/v1", "Deployment")
                 .selecting("apps/v1", "StatefulSet");
+    }
+
+    @Test
+    void theAuditFindsAChangeThatQueuedNothing() {
+        harness.with(aCluster("fra")).with(selectAllPolicy()).apply(deployment("web", 3, "500m"));
+        harness.advanceTime(SETTLE_TIME);
+        List<StoredObject> objects =
+                Stream.of(
+                                harness.stored("MemberCluster", "fra"),
+                                harness.stored("PlacementPolicy", "all"),
+                                harness.stored("Deployment", "web"),
+                                harness.stored("Placement", "web-deployment"))
+                        .map(Optional::orElseThrow)
+                        .toList();
+        var loop = new SchedulingLoop(decider);
+        var _ =
+                loop.step(
+                        List.of(
+                                new SchedulingInput.Listed(harness.state().revision(), objects),
+                                new SchedulingInput.LeadershipChanged(Optional.of(new Term(1)))),
+                        harness.now());
+        List<Object> missed = new ArrayList<>();
+        assertThat(loop.audit(missed::add)).isEmpty();
+
+        StoredObject scaled =
+                harness.apply(deployment("web", 4, "500m"))
+                        .stored("Deployment", "web")
+                        .orElseThrow();
+        var seemsUnchanged =
+                new WatchEvent(
+                        WatchEvent.Type.MODIFIED, scaled.revision(), scaled, Optional.of(scaled));
+        var _ =
+                loop.step(
+                        List.of(new SchedulingInput.Changed(List.of(seemsUnchanged))),
+                        harness.now().plus(SETTLE_TIME));
+
+        assertThat(loop.audit(missed::add).orElseThrow().effects())
+                .hasAtLeastOneElementOfType(SchedulingEffect.Commit.class);
+        assertThat(missed).containsExactly(objects.getLast().key());
     }
 
     @Test

@@ -659,7 +659,7 @@ dev.portolan.Recovery:
     enforcedRpoSeconds: {type: integer, format: int64, minimum: 0, description: "The RPO that the old primary enforced for the new one, until lostUntil reflects it."}
     startTime: {type: string, format: date-time, description: The time at which the old primary was found not ready or was asked to stop.}
     durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start until the new primary was writable, rounded up."}
-    outageStart: {type: string, format: date-time, description: "For a failover, the last time at which the application is known to have run."}
+    outageStart: {type: string, format: date-time, description: "The last time at which the application is known to have run."}
     outageSeconds: {type: integer, format: int64, minimum: 0, description: "The time from outageStart until a pod was ready in the new primary, rounded up."}
 dev.portolan.AlertActions:
   type: object

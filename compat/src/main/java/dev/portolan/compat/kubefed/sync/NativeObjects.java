@@ -274,12 +274,10 @@ final class NativeObjects {
         }
     }
 
-    /** The template's warnings come from {@link #checkCopies}, and a policy precedes its object. */
+    /** The template's warnings come from {@link #checkCopies}. */
     private void addWarnings(Document object, List<String> found) {
         if (object.apiVersion().startsWith(ResourceType.PORTOLAN_GROUP + "/")) {
-            found.stream()
-                    .filter(warning -> !warning.contains("selects nothing yet"))
-                    .forEach(warnings::add);
+            warnings.addAll(found);
         }
     }
 

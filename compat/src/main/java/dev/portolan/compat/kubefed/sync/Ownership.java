@@ -2,6 +2,7 @@ package dev.portolan.compat.kubefed.sync;
 
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -10,7 +11,7 @@ import dev.portolan.model.resource.ResourceType;
  * annotation where a cluster-scoped object stems from a namespaced one.
  */
 final class Ownership {
-    static final String ANNOTATION = "portolan.dev/translated-from";
+    static final String ANNOTATION = PropagationAnnotations.TRANSLATED_FROM;
 
     /** KubeFed's own finalizer, which exported objects have already. */
     static final String FINALIZER = "kubefed.io/sync-controller";

@@ -23,7 +23,6 @@ import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.explain.PlanSummary;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
@@ -358,11 +357,15 @@ public final class CommitBuilder {
 
     /** Returns true if the same replicas stay unplaced, and only the excluded clusters differ. */
     private static boolean repeatsShortfall(Placement current, Plan plan) {
+        Map<String, Integer> before = current.status().refusals();
+        boolean onlyCountsDiffer =
+                !current.status().verdicts().isEmpty()
+                        && !plan.refusals().equals(before)
+                        && plan.refusals().keySet().containsAll(before.keySet());
         return plan.unplaced() > 0
                 && plan.unplaced() == current.status().unplaced()
                 && plan.clusters().equals(current.spec().clusters())
-                && PlanSummary.withoutExclusions(plan.reason())
-                        .equals(PlanSummary.withoutExclusions(current.status().reason()));
+                && (onlyCountsDiffer || plan.reason().equals(current.status().reason()));
     }
 
     /**
