@@ -10,7 +10,6 @@ import static dev.portolan.model.resource.ResourceType.PLACEMENT_POLICIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -21,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -135,19 +132,13 @@ class RiskyEditsIT {
     }
 
     private static String portolan(TestFederation federation, String... arguments) {
-        var output = new StringWriter();
-        var writer = new PrintWriter(output, true);
-        int exitCode =
-                Portolan.commandLine()
-                        .setOut(writer)
-                        .setErr(writer)
-                        .execute(
-                                Stream.concat(
-                                                Stream.of(arguments),
-                                                Stream.of(
-                                                        "--kubeconfig=" + federation.kubeconfig()))
-                                        .toArray(String[]::new));
-        assertThat(exitCode).as(output::toString).isZero();
-        return output.toString();
+        var result =
+                ConfiguredNode.run(
+                        Stream.concat(
+                                        Stream.of(arguments),
+                                        Stream.of("--kubeconfig=" + federation.kubeconfig()))
+                                .toArray());
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
     }
 }

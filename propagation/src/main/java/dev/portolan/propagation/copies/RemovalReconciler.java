@@ -217,13 +217,14 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         if (type.equals(ResourceType.SERVICE_IMPORTS)) {
             return hasImport(view, new ServiceRef(key.namespace(), key.name()));
         }
+        if (type.equals(ResourceType.VOLUME_DRILLS)) {
+            return readsCopy(removal, member.name());
+        }
         if (view.facts().syncedTypes().contains(type)
-                && !type.equals(ResourceType.VOLUME_DRILLS)
                 && !view.truncatedNamespaces().contains(key.namespace())) {
             return isCopyOf(removal, Optional.ofNullable(view.managedObjects().get(key)));
         }
         return (MemberObserver.alwaysWatches(type)
-                        || type.equals(ResourceType.VOLUME_DRILLS)
                         || member.status().appliedTypes().contains(type.toString()))
                 && readsCopy(removal, member.name());
     }

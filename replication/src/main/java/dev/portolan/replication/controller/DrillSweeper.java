@@ -15,16 +15,13 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.ReplicationOptions;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -34,47 +31,30 @@ import java.util.function.Consumer;
  * <p>The key is the member. One that has a drill is checked at every step, and the others once a
  * minute.
  */
-final class DrillSweeper implements Reconciler<ResourceKey> {
+record DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions options, Term term)
+        implements Reconciler<ResourceKey> {
 
     private static final Duration FULL_SWEEP_INTERVAL = Duration.ofMinutes(1);
 
     /** The time after its deadline at which a drill goes without a record, as after a restore. */
     private static final Duration GRACE = Duration.ofHours(1);
 
-    private final ReplicationControllers.Ports ports;
-    private final MemberPort members;
-    private final ReplicationOptions options;
-    private final Term term;
-
-    /** A step that is in flight while its operation changes may create objects until this time. */
-    private final Map<ClusterName, Instant> activeUntil = new ConcurrentHashMap<>();
-
-    DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions options, Term term) {
-        this.ports = ports;
-        members = ports.members();
-        this.options = options;
-        this.term = term;
-    }
-
     @Override
     public List<ResourceType> types() {
-        return List.of(ResourceType.MEMBER_CLUSTERS, ResourceType.RECOVERY_OPERATIONS);
+        return List.of(ResourceType.MEMBER_CLUSTERS, ResourceType.REMOVALS);
     }
 
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
         StoredObject object = event.object();
-        if (object.key().type().equals(ResourceType.RECOVERY_OPERATIONS)) {
-            RecoveryOperation.read(object.content())
-                    .drillMember()
-                    .ifPresent(member -> {
-                        activeUntil.put(
-                                member,
-                                ports.clock()
-                                        .instant()
-                                        .plus(options.memberTimeout().multipliedBy(2)));
-                        enqueue.accept(MemberCluster.key(member));
-                    });
+        if (object.key().type().equals(ResourceType.REMOVALS)) {
+            if (object.content()
+                    .text("spec", "template", "resource")
+                    .equals(ResourceType.VOLUME_DRILLS.toString())) {
+                Removal.read(object.content()).members().keySet().stream()
+                        .map(MemberCluster::key)
+                        .forEach(enqueue);
+            }
         } else if (event.type() == WatchEvent.Type.ADDED) {
             enqueue.accept(object.key());
         }
@@ -83,29 +63,25 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         var member = new ClusterName(key.name());
-        Optional<StoredObject> stored = ports.get(key);
-        if (stored.isEmpty()) {
-            activeUntil.remove(member);
+        MemberPort members = ports.members();
+        Optional<MemberCluster> cluster = ports.member(key);
+        if (cluster.isEmpty()) {
             return ReconcileResult.DONE;
         }
         if (!members.isConnected(member)) {
             return ReconcileResult.after(options.statusInterval());
         }
-        MemberCluster cluster = MemberCluster.read(stored.get().content());
+
         List<Document> drills =
-                cluster.lacksApi(VolumeDrill.API)
+                cluster.get().lacksApi(VolumeDrill.API)
                                 || !members.mayHave(member, ResourceType.VOLUME_DRILLS, _ -> true)
                         ? List.of()
                         : members.list(
                                 member, ResourceType.VOLUME_DRILLS, Namespace.NONE, Map.of());
         drills.forEach(
                 drill -> causeOf(drill, member).ifPresent(cause -> remove(drill, member, cause)));
-        boolean isActive =
-                !drills.isEmpty()
-                        || ports.clock()
-                                .instant()
-                                .isBefore(activeUntil.getOrDefault(member, Instant.MIN));
-        return ReconcileResult.after(isActive ? options.reconcileInterval() : FULL_SWEEP_INTERVAL);
+        return ReconcileResult.after(
+                drills.isEmpty() ? FULL_SWEEP_INTERVAL : options.reconcileInterval());
     }
 
     private Optional<RemovalCause> causeOf(Document drill, ClusterName member) {
@@ -120,18 +96,12 @@ final class DrillSweeper implements Reconciler<ResourceKey> {
 
     /** Deletes the pods first, because the NetworkPolicy must outlast them. */
     private void remove(Document drill, ClusterName member, RemovalCause cause) {
+        Map<String, String> labels = Map.of(VolumeDrill.LABEL, drill.name());
         List<Document> pods =
-                members.list(
-                        member,
-                        ResourceType.PODS,
-                        drill.namespace(),
-                        Map.of(VolumeDrill.LABEL, drill.name()));
-        for (Document pod : pods) {
-            members.delete(member, TemplateRef.of(ResourceType.PODS, pod).key(), cause, term);
-        }
-        if (pods.isEmpty()) {
-            members.delete(
-                    member, TemplateRef.of(ResourceType.VOLUME_DRILLS, drill).key(), cause, term);
+                ports.members().list(member, ResourceType.PODS, drill.namespace(), labels);
+        ResourceType type = pods.isEmpty() ? ResourceType.VOLUME_DRILLS : ResourceType.PODS;
+        for (Document object : pods.isEmpty() ? List.of(drill) : pods) {
+            ports.members().delete(member, TemplateRef.of(type, object).key(), cause, term);
         }
     }
 }

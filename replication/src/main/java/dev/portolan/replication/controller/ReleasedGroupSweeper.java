@@ -19,9 +19,6 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationViewReader;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,28 +29,13 @@ import java.util.function.Consumer;
  * Deletes the VolumeGroups that were left on members which were unreachable when their application
  * was deleted or scaled down. Only a released grant justifies that: a missing application alone
  * does not, because a control cluster that was restored from a backup may lack it.
+ *
+ * @param readyFor the time for which a member must have been ready. A former primary needs it to
+ *     lose its copy of the workload, which would start on stale volumes without the fence.
  */
-final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
-    private static final Logger LOG = LoggerFactory.getLogger(ReleasedGroupSweeper.class);
-
-    private final ReplicationControllers.Ports ports;
-    private final MemberPort members;
-    private final Duration readyFor;
-    private final Duration interval;
-    private final Term term;
-
-    /**
-     * @param readyFor the time for which a member must have been ready. A former primary needs it
-     *     to lose its copy of the workload, which would start on stale volumes without the fence.
-     */
-    ReleasedGroupSweeper(
-            ReplicationControllers.Ports ports, Duration readyFor, Duration interval, Term term) {
-        this.ports = ports;
-        members = ports.members();
-        this.readyFor = readyFor;
-        this.interval = interval;
-        this.term = term;
-    }
+record ReleasedGroupSweeper(
+        ReplicationControllers.Ports ports, Duration readyFor, Duration interval, Term term)
+        implements Reconciler<ResourceKey> {
 
     @Override
     public List<ResourceType> types() {
@@ -71,16 +53,17 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
         if (member.isEmpty() || member.get().lacksApi(VolumeGroup.API)) {
             return ReconcileResult.DONE;
         }
+        ClusterName name = member.get().name();
         if (member.get().hasBeenReadyFor(readyFor, ports.clock().instant())
-                && members.isConnected(member.get().name())
-                && members.mayHave(
-                        member.get().name(), ResourceType.VOLUME_GROUPS, this::isReleased)) {
-            sweep(member.get().name());
+                && ports.members().isConnected(name)
+                && ports.members().mayHave(name, ResourceType.VOLUME_GROUPS, this::isReleased)) {
+            sweep(name);
         }
         return ReconcileResult.after(interval);
     }
 
     private void sweep(ClusterName member) {
+        MemberPort members = ports.members();
         for (Document object :
                 members.list(member, ResourceType.VOLUME_GROUPS, Namespace.NONE, Map.of())) {
             if (isReleased(object)) {
@@ -92,7 +75,6 @@ final class ReleasedGroupSweeper implements Reconciler<ResourceKey> {
                     members.delete(member, BackupCredentials.secretKey(group), cause, term);
                 }
                 members.delete(member, ApplicationViewReader.volumeGroupKey(group), cause, term);
-                LOG.info("event=volume-group-swept member={} group={}", member, group);
             }
         }
     }

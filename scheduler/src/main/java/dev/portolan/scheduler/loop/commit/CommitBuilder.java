@@ -356,16 +356,19 @@ public final class CommitBuilder {
     }
 
     /** Returns true if the same replicas stay unplaced, and only the excluded clusters differ. */
-    private static boolean repeatsShortfall(Placement current, Plan plan) {
-        Map<String, Integer> before = current.status().refusals();
-        boolean onlyCountsDiffer =
-                !current.status().verdicts().isEmpty()
-                        && !plan.refusals().equals(before)
-                        && plan.refusals().keySet().containsAll(before.keySet());
-        return plan.unplaced() > 0
-                && plan.unplaced() == current.status().unplaced()
-                && plan.clusters().equals(current.spec().clusters())
-                && (onlyCountsDiffer || plan.reason().equals(current.status().reason()));
+    private boolean repeatsShortfall(Placement current, Plan plan) {
+        if (plan.unplaced() == 0
+                || plan.unplaced() != current.status().unplaced()
+                || !plan.clusters().equals(current.spec().clusters())) {
+            return false;
+        }
+        // The cached Placement lacks the refusals.
+        Placement stored = Placement.read(cache.get(current.key()).orElseThrow().content());
+        Map<String, Integer> before = stored.status().refusals();
+        boolean hadNoClusters = before.isEmpty() && plan.clusters().isEmpty();
+        return plan.refusals().equals(before)
+                ? plan.reason().equals(current.status().reason())
+                : !hadNoClusters && plan.refusals().keySet().containsAll(before.keySet());
     }
 
     /**
