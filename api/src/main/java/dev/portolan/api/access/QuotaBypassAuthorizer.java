@@ -4,6 +4,7 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.autoscale.Autoscaler;
+import dev.portolan.model.cluster.OnDelete;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.policy.PropagationAnnotations;
@@ -60,9 +61,7 @@ record QuotaBypassAuthorizer(
         if (PropagationAnnotations.isSuspended(object)) {
             controls.add("the annotation " + PropagationAnnotations.SUSPEND);
         }
-        if (PropagationAnnotations.onDelete(object)
-                .filter(PropagationRule.OnDelete.Keep::equals)
-                .isPresent()) {
+        if (PropagationAnnotations.onDelete(object).filter(OnDelete.Keep::equals).isPresent()) {
             controls.add("the annotation " + PropagationAnnotations.ON_DELETE);
         }
         if (ObjectFields.finalizers(object).contains(OrphanFinalizer.NAME)) {
@@ -76,7 +75,7 @@ record QuotaBypassAuthorizer(
             if (rule.suspend()) {
                 controls.add("spec.propagation.suspend");
             }
-            if (rule.onDelete() == PropagationRule.OnDelete.Keep) {
+            if (rule.onDelete() == OnDelete.Keep) {
                 controls.add("spec.propagation.onDelete");
             }
             rule.drift().ignore().stream()

@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.policy.PropagationRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -34,7 +33,7 @@ import java.util.function.Function;
  *     copy
  * @param deletion present once the template is deleted, which is a cause in every member
  * @param members the causes in single members
- * @param onDelete the setting that a deleted template or policy had; see {@link KeepRule}
+ * @param onDelete the setting that a deleted template or policy had
  * @param keptFor the object for whose sake each member's copy is released instead of deleted
  */
 @RecordBuilder
@@ -43,7 +42,7 @@ public record Removal(
         Optional<Instant> templateCreated,
         Optional<Deletion> deletion,
         Map<ClusterName, RemovalCause> members,
-        Optional<PropagationRule.OnDelete> onDelete,
+        Optional<OnDelete> onDelete,
         Map<ClusterName, TemplateRef> keptFor)
         implements RemovalBuilder.With {
     /**

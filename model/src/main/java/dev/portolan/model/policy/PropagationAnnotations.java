@@ -1,5 +1,6 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.cluster.OnDelete;
 import dev.portolan.model.resource.Document;
 
 import java.util.Optional;
@@ -47,10 +48,10 @@ public final class PropagationAnnotations {
     }
 
     /** Returns the value of {@link #ON_DELETE}; empty if it is missing or unknown. */
-    public static Optional<PropagationRule.OnDelete> onDelete(Document object) {
+    public static Optional<OnDelete> onDelete(Document object) {
         return object.optionalText("metadata", "annotations", ON_DELETE)
                 .flatMap(text ->
-                        Stream.of(PropagationRule.OnDelete.values())
+                        Stream.of(OnDelete.values())
                                 .filter(value -> value.name().equals(text))
                                 .findAny());
     }

@@ -1,5 +1,6 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.cluster.OnDelete;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.SizeLimit;
@@ -14,13 +15,6 @@ import dev.portolan.model.resource.SizeLimit;
 public record PropagationRule(boolean suspend, OnDelete onDelete, DriftRule drift) {
     public static final PropagationRule DEFAULT =
             new PropagationRule(false, OnDelete.Delete, DriftRule.CORRECT);
-
-    /** The fate of a copy whose template or policy is deleted. */
-    public enum OnDelete {
-        Delete,
-        /** The copy stays in the member, and the federation no longer manages it. */
-        Keep
-    }
 
     public PropagationRule {
         onDelete = onDelete == null ? OnDelete.Delete : onDelete;

@@ -4,12 +4,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
-import dev.portolan.model.cluster.KeepRule;
+import dev.portolan.model.cluster.OnDelete;
+import dev.portolan.model.placement.KeepRule;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
-import dev.portolan.model.policy.PropagationRule.OnDelete;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;

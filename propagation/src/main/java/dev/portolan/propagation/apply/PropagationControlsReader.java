@@ -1,8 +1,8 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.access.PlacePermission;
-import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.KeepRule;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;

@@ -7,6 +7,7 @@ import com.google.common.cache.LoadingCache;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.OnDelete;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -15,7 +16,6 @@ import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
-import dev.portolan.model.policy.PropagationRule.OnDelete;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;

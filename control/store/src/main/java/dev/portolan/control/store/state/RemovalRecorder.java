@@ -1,12 +1,12 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.KeepRule;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.RemovalCause.Reason;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.KeepRule;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.PlacementPolicy;

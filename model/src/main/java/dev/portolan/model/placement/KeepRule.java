@@ -1,11 +1,12 @@
-package dev.portolan.model.cluster;
+package dev.portolan.model.placement;
 
+import dev.portolan.model.cluster.OnDelete;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.PropagationRule;
-import dev.portolan.model.policy.PropagationRule.OnDelete;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
