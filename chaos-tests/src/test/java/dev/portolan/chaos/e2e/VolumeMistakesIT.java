@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -22,10 +23,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Makes an operator's mistakes on a protected Deployment in real clusters. None may cost its data.
+ * The class takes about half an hour.
  */
 @EndToEnd
 @Tag("long")
@@ -333,8 +336,9 @@ class VolumeMistakesIT {
         assertThat(status("epoch")).isEqualTo(epoch);
     }
 
-    /** Takes three minutes, for which the target waits for a pod. */
+    /** The target waits three minutes for a pod, and then five before it is tried again. */
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aMoveWhoseTargetStartsNoPodReturnsWithoutLoss() {
         LabKubectl alpha = namespace.member("alpha");
         // The trial passes, because its pod has a deadline, which this quota does not count.

@@ -2,6 +2,7 @@ package dev.portolan.chaos.federation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multiset;
 
 import dev.portolan.members.ManagedMetadata;
@@ -160,8 +161,13 @@ final class Observer {
         for (String field : fields) {
             JsonNode value = object.content().node().at(field);
             // The API serves the default of a field that the store lacks.
-            text.append(' ').append(field.equals("/spec/replicas") ? value.asInt(1) : value);
+            text.append(' ')
+                    .append(field.equals("/spec/replicas") ? value.asInt(1) : sorted(value));
         }
         return text + (ObjectFields.isTerminating(object.content()) ? " terminating" : "");
+    }
+
+    private static Object sorted(JsonNode value) {
+        return value.isObject() ? ImmutableSortedMap.copyOf(value.properties()) : value;
     }
 }
