@@ -72,6 +72,20 @@ final class CommandStoriesTest {
     }
 
     @Test
+    void aDrillThatTheBackupLacksEnds() {
+        federation.play(
+                new Act.Apply("orders"),
+                new Act.Wait(125),
+                new Act.BackUp(),
+                new Act.Recover(RecoveryOperation.Type.Drill, ""),
+                new Act.Wait(3),
+                new Act.Restore(0));
+        assertThat(federation.members)
+                .flatMap(member -> member.list(ResourceType.VOLUME_DRILLS))
+                .hasSize(1);
+    }
+
+    @Test
     void aDeletedClaimIsFilledAgain() {
         federation.play(
                 new Act.Apply("orders"), WATCH, new Act.DeleteProtectedClaim("alpha"), WATCH);

@@ -155,15 +155,10 @@ final class Convergence {
         return problems;
     }
 
-    /**
-     * A copy without a template is gone, or is reported as a stray. Only lost state explains a
-     * stray.
-     */
+    /** A copy without a template is gone, or is reported as a stray. */
     private void checkLeftovers(VirtualMember member, List<String> problems) {
         List<ResourceKey> strays = straysIn(member).stream().map(TemplateRef::key).toList();
-        if (!strays.isEmpty() && !federation.intent.hasLostState()) {
-            problems.add(member.name + " has the strays " + strays);
-        }
+
         Stream.of(ResourceType.PODS, ResourceType.VOLUME_CLAIMS)
                 .flatMap(type -> member.list(type).stream())
                 .filter(object -> object.content().labels().containsKey(VolumeDrill.LABEL))

@@ -6,6 +6,8 @@ import com.google.common.collect.Multiset;
 
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -18,8 +20,10 @@ import dev.portolan.model.volume.VolumeDrill;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,15 +34,22 @@ final class LossChecks {
     /** The time that a change of a template takes to reach a healthy member. */
     private static final Duration PROPAGATION_TIME = Duration.ofSeconds(5);
 
+    private static final Duration STRAY_REPORT_TIME = Duration.ofSeconds(30);
+
     private final List<VirtualMember> members;
     private final UserIntent intent;
     private final VirtualAgents agents;
     private final Operator operator;
+    private final Set<Map.Entry<ClusterName, ResourceKey>> seenStrays = new HashSet<>();
 
     /** The number of changes to the pod template of each member's copy of an application. */
     private final Multiset<Map.Entry<ClusterName, String>> templateChanges = HashMultiset.create();
 
     private final Map<Map.Entry<ClusterName, String>, Revision> lastTemplateChange =
+            new HashMap<>();
+
+    /** The number of times that the control cluster had lost state when each copy was created. */
+    private final Map<Map.Entry<ClusterName, ResourceKey>, Integer> lossesBeforeCopy =
             new HashMap<>();
 
     /** The calm time at which each claim was created. */
@@ -61,6 +72,8 @@ final class LossChecks {
         Document object = change.object().content();
         if (key.equals(Manifests.PROTECTED)) {
             agents.recordStatus(ProtectedApplication.read(object).status());
+        } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            checkStrays(MemberCluster.read(object));
         } else if (Manifests.WORKLOAD_TYPES.contains(key.type())
                 && change.previous()
                         .filter(old ->
@@ -68,6 +81,25 @@ final class LossChecks {
                         .isPresent()
                 && isAutoscaled(key)) {
             operator.consent.scale(change.previous().orElseThrow().content(), object);
+        }
+    }
+
+    /**
+     * Only lost state makes strays. A workload shows at once, and a dependency when no pod uses it.
+     */
+    private void checkStrays(MemberCluster member) {
+        for (StrayCopy stray : member.status().strays()) {
+            var copy = Map.entry(member.name(), stray.key());
+            boolean isLate =
+                    seenStrays.add(copy)
+                            && Manifests.WORKLOAD_TYPES.contains(stray.key().type())
+                            && intent.calmTimeSinceLossOfState().compareTo(STRAY_REPORT_TIME) > 0;
+            if (isLate || lossesBeforeCopy.getOrDefault(copy, -1) == intent.lossesOfState()) {
+                throw new Violation(
+                        Violation.Invariant.NO_COPY_IS_FORGOTTEN,
+                        "%s is a stray in %s, and no loss of state explains that"
+                                .formatted(stray.key(), member.name()));
+            }
         }
     }
 
@@ -83,6 +115,9 @@ final class LossChecks {
     void check(VirtualMember member, WatchEvent change) {
         ResourceKey key = change.object().key();
         boolean isGone = change.type() == WatchEvent.Type.DELETED;
+        if (change.type() == WatchEvent.Type.ADDED) {
+            lossesBeforeCopy.put(Map.entry(member.name, key), intent.lossesOfState());
+        }
         if (key.type().equals(ResourceType.VOLUME_CLAIMS)
                 && !change.object().content().labels().containsKey(VolumeDrill.LABEL)) {
             var claim = Map.entry(member.name, key);

@@ -15,11 +15,11 @@ enum PlantedBug {
             "propagation",
             "apply/RemovalRule",
             ".or(() -> ofEmptyCopy(key, copy, context))",
-            ".or(() -> Optional.of(Reason.Deleted.of(key)))"),
+            ".or(() -> Optional.of(Reason.Deleted.of(ManagedMetadata.templateOf(key, copy))))"),
     A_MOVE_RECORDS_NO_CAUSE(
             "control/store",
             "state/RemovalRecorder",
-            "recordDeparture(before, templateOf(before), left, reason);",
+            "recordDeparture(before, template, left, reason.of(source));",
             ""),
     A_CAUSE_ENDS_WHILE_ITS_MEMBER_IS_DOWN(
             "propagation", "copies/RemovalReconciler", "member.wasEverReady()", "false"),
@@ -36,7 +36,7 @@ enum PlantedBug {
     A_ROLLBACK_GOES_UNNOTICED(
             "propagation", "pause/LeaderLeaseRenewer", "|| lease.isEmpty()", "|| true"),
     A_LABEL_ACTS_AT_ONCE(
-            "scheduler", "loop/IndirectRemovals", "now.plus(PlacementHold.EDIT_DELAY)", "now"),
+            "model", "placement/PlacementHold", "lastEdit.plus(EDIT_DELAY)", "lastEdit"),
     A_FAILOVER_IGNORES_THE_LEASE(
             "replication",
             "recovery/FencingProof",

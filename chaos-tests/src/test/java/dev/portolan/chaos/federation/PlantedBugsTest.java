@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 
+import dev.portolan.model.simulation.Seeds;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,7 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +54,7 @@ final class PlantedBugsTest {
                     loader.loadClass(PlantedBugsTest.class.getName())
                             .getDeclaredMethod("violationOf", long.class, Path.class);
             faulty.setAccessible(true);
-            for (long seed = 1; seed <= MAX_SEEDS; seed++) {
+            for (long seed : Seeds.of(MAX_SEEDS, Duration.ZERO)) {
                 if (faulty.invoke(null, seed, volumes) instanceof Optional<?> found
                         && found.isPresent()) {
                     assertThat(violationOf(seed, volumes))
@@ -62,7 +65,7 @@ final class PlantedBugsTest {
                 }
             }
         }
-        throw new AssertionError(bug + " survives " + MAX_SEEDS + " seeds");
+        throw new AssertionError(bug + " survives all seeds");
     }
 
     private static Optional<String> violationOf(long seed, Path directory) {

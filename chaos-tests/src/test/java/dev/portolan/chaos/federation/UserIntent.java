@@ -48,7 +48,8 @@ final class UserIntent {
     private final Set<Map.Entry<ClusterName, ResourceKey>> givenUp = new HashSet<>();
     private int protectionEnds;
     private Duration calmTime = Duration.ZERO;
-    private boolean hasLostState;
+    private int lossesOfState;
+    private Duration lastLossOfState = Duration.ZERO;
 
     /**
      * Returns the time on a clock that stands still while anything may delay the effect of an act.
@@ -80,11 +81,20 @@ final class UserIntent {
      * expected.
      */
     void recordLossOfState() {
-        hasLostState = true;
+        lossesOfState++;
+        lastLossOfState = calmTime;
     }
 
     boolean hasLostState() {
-        return hasLostState;
+        return lossesOfState > 0;
+    }
+
+    Duration calmTimeSinceLossOfState() {
+        return calmTime.minus(lastLossOfState);
+    }
+
+    int lossesOfState() {
+        return lossesOfState;
     }
 
     void allow(String application, Consent consent) {

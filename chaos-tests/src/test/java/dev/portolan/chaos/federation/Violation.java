@@ -8,6 +8,7 @@ final class Violation extends AssertionError {
         DATA_STAYS,
         PODS_RUN,
         ONE_WRITER,
+        NO_COPY_IS_FORGOTTEN,
         PLACEMENT_IS_SAFE,
         FINISHED_STAYS_FINISHED,
         STALE_STATE_IS_HARMLESS,

@@ -37,7 +37,7 @@ record DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions optio
     private static final Duration FULL_SWEEP_INTERVAL = Duration.ofMinutes(1);
 
     /** The time after its deadline at which a drill goes without a record, as after a restore. */
-    private static final Duration GRACE = Duration.ofHours(1);
+    private static final Duration GRACE = Duration.ofMinutes(5);
 
     @Override
     public List<ResourceType> types() {

@@ -430,7 +430,9 @@ public final class SimulatedAgent {
                         .withStepDown(ledger().stepDown())
                         .withReceiverPort(7070)
                         .withWitnessPort(7071)
-                        .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
+                        .withHost(
+                                VolumeGroupHost.of(
+                                        self + "-node-0", "", false, "", ledger().writer()))
                         .withLease(fence.leaseStatus(""))
                         .withObstacle(obstacle())
                         .withTrial(

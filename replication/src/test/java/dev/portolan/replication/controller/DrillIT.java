@@ -309,7 +309,7 @@ class DrillIT {
                         bed.store.write(Write.delete(removal.key(), removal.revision())));
         bed.changeLeader();
 
-        bed.run(3600);
+        bed.run(300);
         assertThat(bed.objects("Pod")).hasSize(2);
         bed.run(161);
         assertThat(bed.drillObjects()).isEmpty();
