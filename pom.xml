@@ -204,6 +204,13 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
+        <artifactId>portolan-simulator</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
         <artifactId>portolan-scheduler</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -124,6 +124,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-simulator</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Only tests use these three directly, but test scope would hide them from the etcd engine. -->
     <dependency>
       <groupId>io.grpc</groupId>

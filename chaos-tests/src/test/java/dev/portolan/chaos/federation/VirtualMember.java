@@ -1,7 +1,5 @@
 package dev.portolan.chaos.federation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -18,19 +16,16 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.simulator.SimulatedMetricsServer;
-import dev.portolan.simulator.cluster.BootstrapObjects;
-import dev.portolan.simulator.cluster.ControllerLoop;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.NodeGroup;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.StorageClassSpec;
-import dev.portolan.simulator.cluster.VolumePaths;
+import dev.portolan.simulator.cluster.VirtualTimeMember;
 import dev.portolan.simulator.network.CloudRegion;
 
 import java.net.URI;
@@ -43,7 +38,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A member cluster in virtual time: the simulator's controllers behind the real API handlers. */
+/** The API server and the faults of a {@link VirtualTimeMember} in the federation. */
 final class VirtualMember {
     enum Fault {
         /** Nothing runs, and the pods restart afterwards. */
@@ -63,15 +58,15 @@ final class VirtualMember {
             Set.of(ResourceType.LEASES, ResourceType.VOLUME_GROUPS);
 
     final ClusterName name;
-    final InMemoryStore store = new InMemoryStore();
+    final InMemoryStore store;
     final VirtualApi api;
 
     /** This member's part of the round-trip time to each peer. */
     int latencyMillis = 5;
 
     private final FederationClock clock;
-    private final ControllerLoop controllers;
-    private final ChangeCursor changes = new ChangeCursor(store::state);
+    private final VirtualTimeMember cluster;
+    private final ChangeCursor changes;
     private final Multiset<Fault> faults = HashMultiset.create();
     private Instant wakeAt = Instant.MIN;
     private Instant lastContact = Instant.MIN;
@@ -90,15 +85,13 @@ final class VirtualMember {
                                 new StorageClassSpec(
                                         "gp3", "ebs.csi.aws.com", true, false, Bytes.ofGibi(100))));
         // UIDs derive from the time of creation, and that of kube-system identifies the cluster.
-        BootstrapObjects.of(
-                        spec, VirtualApi.KUBERNETES_VERSION, clock.instant().minusSeconds(number))
-                .forEach(store::write);
-        controllers =
-                new ControllerLoop(
+        cluster =
+                new VirtualTimeMember(
                         spec,
-                        store,
-                        new VolumePaths(directory.resolve(name.value())),
-                        "127.20." + number);
+                        directory.resolve(name.value()),
+                        clock.instant().minusSeconds(number));
+        store = cluster.store;
+        changes = new ChangeCursor(store::state);
         var kinds = new KindCatalog(KindRegistry.member(), store);
         var verbs =
                 new VerbDispatcher(
@@ -126,53 +119,8 @@ final class VirtualMember {
                 changes.next().stream()
                         .anyMatch(event -> !AGENT_TYPES.contains(event.object().key().type()));
         if (changed || !clock.instant().isBefore(wakeAt)) {
-            list(ResourceType.STATEFUL_SETS).forEach(this::applyClaimRetention);
-            wakeAt = controllers.step(clock.instant()).orElse(Instant.MAX);
+            wakeAt = cluster.step(clock.instant()).orElse(Instant.MAX);
         }
-    }
-
-    /**
-     * Sets the owner of each pod's claims, as Kubernetes does (KEP-1847) and the simulator does
-     * not.
-     */
-    private void applyClaimRetention(StoredObject statefulSet) {
-        Document set = statefulSet.content();
-        JsonNode policy = set.at("spec", "persistentVolumeClaimRetentionPolicy");
-        for (StoredObject pod : list(ResourceType.PODS)) {
-            if (!pod.content()
-                    .at("metadata", "ownerReferences")
-                    .findValuesAsText("uid")
-                    .contains(set.uid())) {
-                continue;
-            }
-            int index =
-                    Manifests.ordinalOf(pod.key()) - set.at("spec", "ordinals", "start").asInt();
-            boolean isCondemned = index < 0 || index >= Manifests.replicasOf(set);
-            ArrayNode owners = Json.mapper().createArrayNode();
-            if (isCondemned && policy.path("whenScaled").asText().equals("Delete")) {
-                addOwner(owners, pod.content());
-            } else if (policy.path("whenDeleted").asText().equals("Delete")) {
-                addOwner(owners, set);
-            }
-            for (JsonNode template : set.items("spec", "volumeClaimTemplates")) {
-                String claim = template.at("/metadata/name").asText() + "-" + pod.key().name();
-                get(new ResourceKey(ResourceType.VOLUME_CLAIMS, set.namespace(), claim))
-                        .ifPresent(found ->
-                                update(
-                                        found,
-                                        root ->
-                                                root.withObject("/metadata")
-                                                        .set("ownerReferences", owners)));
-            }
-        }
-    }
-
-    private static void addOwner(ArrayNode owners, Document owner) {
-        owners.addObject()
-                .put("apiVersion", owner.apiVersion())
-                .put("kind", owner.kind())
-                .put("name", owner.name())
-                .put("uid", owner.uid());
     }
 
     void suffer(Fault fault, Duration duration) {
@@ -182,7 +130,7 @@ final class VirtualMember {
                 () -> {
                     faults.remove(fault);
                     if (fault == Fault.POWER_OFF) {
-                        controllers.afterPowerLoss(clock.instant());
+                        cluster.afterPowerLoss(clock.instant());
                     }
                 });
     }
@@ -224,10 +172,7 @@ final class VirtualMember {
 
     /** Changes an object in the store, which costs far less than a request. */
     void update(StoredObject object, Consumer<ObjectNode> edit) {
-        Document changed = object.content().edit(edit);
-        if (!changed.equals(object.content())) {
-            store.write(Write.update(object.key(), changed, object.revision()));
-        }
+        cluster.update(object, edit);
     }
 
     /** Like {@link #update}, but creates the object if it is missing. */

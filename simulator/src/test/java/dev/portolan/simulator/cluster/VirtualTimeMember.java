@@ -1,6 +1,8 @@
 package dev.portolan.simulator.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 
@@ -8,6 +10,7 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -33,7 +36,7 @@ import java.util.function.Consumer;
  * A test fixture that runs the controllers of a simulated member on the calling thread, in virtual
  * time.
  */
-final class VirtualTimeMember {
+public final class VirtualTimeMember {
     static final Namespace SHOP = new Namespace("shop");
     private static final Instant START = Instant.parse("2026-03-01T08:00:00Z");
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
@@ -50,13 +53,13 @@ final class VirtualTimeMember {
                     Map.entry("VolumeSnapshot", ResourceType.VOLUME_SNAPSHOTS),
                     Map.entry("VolumeGroup", ResourceType.VOLUME_GROUPS));
 
-    final InMemoryStore store = new InMemoryStore();
+    public final InMemoryStore store = new InMemoryStore();
     final VolumePaths paths;
     private final ControllerLoop loop;
-    private Instant now = START;
+    private Instant now;
 
     VirtualTimeMember(Path directory, NodeGroup... nodes) {
-        var spec =
+        this(
                 new SimulatedMemberSpec(
                         new ClusterName("test"),
                         1,
@@ -71,11 +74,17 @@ final class VirtualTimeMember {
                                         "ebs.csi.aws.com",
                                         false,
                                         true,
-                                        Bytes.ofGibi(100))));
-        paths = new VolumePaths(directory);
-        loop = new ControllerLoop(spec, store, paths, "127.20.1");
-        BootstrapObjects.of(spec, "v1.34.3", now).forEach(store::write);
+                                        Bytes.ofGibi(100)))),
+                directory,
+                START);
         apply("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+    }
+
+    public VirtualTimeMember(SimulatedMemberSpec spec, Path directory, Instant createdAt) {
+        now = createdAt;
+        paths = new VolumePaths(directory);
+        loop = new ControllerLoop(spec, store, paths, "127.20." + spec.index());
+        BootstrapObjects.of(spec, "v1.34.3", now).forEach(store::write);
     }
 
     static VirtualTimeMember withTwoNodes(Path directory) {
@@ -137,13 +146,83 @@ final class VirtualTimeMember {
     /** Advances virtual time, and runs the controllers at each requeue time on the way. */
     void advance(Duration duration) {
         Instant end = now.plus(duration);
-        Optional<Instant> next = loop.step(now);
+        Optional<Instant> next = step(now);
         while (next.isPresent() && next.get().isBefore(end)) {
             now = next.get();
-            next = loop.step(now);
+            next = step(now);
         }
         now = end;
-        loop.step(now);
+        step(now);
+    }
+
+    /** Runs the controllers at a time, and returns that of their next work. */
+    public Optional<Instant> step(Instant time) {
+        now = time;
+        list(ResourceType.STATEFUL_SETS).forEach(this::applyClaimRetention);
+        return loop.step(now);
+    }
+
+    /**
+     * Sets the owner of each pod's claims, as Kubernetes does (KEP-1847) and the simulator does
+     * not.
+     */
+    private void applyClaimRetention(StoredObject statefulSet) {
+        Document set = statefulSet.content();
+        JsonNode policy = set.at("spec", "persistentVolumeClaimRetentionPolicy");
+        for (StoredObject pod : list(ResourceType.PODS)) {
+            if (!pod.content()
+                    .at("metadata", "ownerReferences")
+                    .findValuesAsText("uid")
+                    .contains(set.uid())) {
+                continue;
+            }
+            int index =
+                    Integer.parseInt(
+                                    pod.content()
+                                            .text(
+                                                    "metadata",
+                                                    "labels",
+                                                    "apps.kubernetes.io/pod-index"))
+                            - set.at("spec", "ordinals", "start").asInt();
+            boolean isCondemned = index < 0 || index >= WorkloadCounts.desiredReplicas(statefulSet);
+            ArrayNode owners = Json.mapper().createArrayNode();
+            if (isCondemned && policy.path("whenScaled").asText().equals("Delete")) {
+                addOwner(owners, pod.content());
+            } else if (policy.path("whenDeleted").asText().equals("Delete")) {
+                addOwner(owners, set);
+            }
+            for (JsonNode template : set.items("spec", "volumeClaimTemplates")) {
+                String claim = template.at("/metadata/name").asText() + "-" + pod.key().name();
+                store.state()
+                        .get(new ResourceKey(ResourceType.VOLUME_CLAIMS, set.namespace(), claim))
+                        .ifPresent(found ->
+                                update(
+                                        found,
+                                        root ->
+                                                root.withObject("/metadata")
+                                                        .set("ownerReferences", owners)));
+            }
+        }
+    }
+
+    private static void addOwner(ArrayNode owners, Document owner) {
+        owners.addObject()
+                .put("apiVersion", owner.apiVersion())
+                .put("kind", owner.kind())
+                .put("name", owner.name())
+                .put("uid", owner.uid());
+    }
+
+    /** Changes an object in the store, which costs far less than a request. */
+    public void update(StoredObject object, Consumer<ObjectNode> edit) {
+        Document changed = object.content().edit(edit);
+        if (!changed.equals(object.content())) {
+            store.write(Write.update(object.key(), changed, object.revision()));
+        }
+    }
+
+    public void afterPowerLoss(Instant time) {
+        loop.afterPowerLoss(time);
     }
 
     void losePower() {
@@ -166,7 +245,7 @@ final class VirtualTimeMember {
     }
 
     private void converge() {
-        loop.step(now);
+        step(now);
     }
 
     private void write(Write write) {
