@@ -1,12 +1,14 @@
 package dev.portolan.api.access;
 
 import dev.portolan.api.garbage.OwnerReference;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.SecretReference;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.policy.HelmMetadata;
@@ -100,6 +102,7 @@ public final class WriteAuthorizer {
      * @throws ApiException 403 naming the missing permission; for a role or binding also 404 or 422
      */
     public Document authorize(ObjectWrite write, Consumer<String> warnings) {
+        checkFederationKey(write.key());
         if (!write.caller().inAdministratorsGroup()) {
             if (!RolloutAuthorizer.isRequest(write)) {
                 checkSystemTypeAndNamespace(write.caller(), write.key());
@@ -158,7 +161,14 @@ public final class WriteAuthorizer {
                 .require(caller, workload, "--cascade=orphan");
     }
 
+    private static void checkFederationKey(ResourceKey key) {
+        if (key.equals(FederationKey.SECRET)) {
+            throw ApiErrors.forbidden(key, "only Portolan writes it; every backup relies on it");
+        }
+    }
+
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
+        checkFederationKey(key);
         checkSystemTypeAndNamespace(caller, key);
         if (PlacementPolicy.isType(key.type()) || OverridePolicy.isType(key.type())) {
             policyAuthorizer.checkSelectors(caller, key, object);

@@ -18,6 +18,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Blocker.Reason;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -229,6 +230,79 @@ final class PauseStoriesTest {
                 new Wait(60));
 
         assertThat(alpha.get(SLICE)).contains(current);
+    }
+
+    @Test
+    void theKeyIsASecretThatNobodyCanChange() {
+        StoredObject key = federation.leader().state().get(FederationKey.SECRET).orElseThrow();
+
+        federation.play(new Edit(key.key(), "/data/key", "\"AAAA\""), new Delete(key.key()));
+
+        assertThat(federation.leader().state().get(key.key())).contains(key);
+    }
+
+    @Test
+    void aSilentMemberInPullModeKeepsItsEndpoints() {
+        exportAndBackUp();
+        StoredObject current = alpha.get(SLICE).orElseThrow();
+        ResourceKey member = MemberCluster.key(gamma.name);
+
+        federation.play(
+                new Outage("gamma", Fault.ISOLATED, 600),
+                new Restore(0),
+                new Edit(member, "/spec/mode", "\"Pull\""),
+                new Wait(90));
+
+        MemberCluster silent = MemberCluster.read(federation.operator.get(member).orElseThrow());
+        assertThat(silent.spec().mode()).hasToString("Pull");
+        assertThat(silent.lostSince()).isPresent();
+        assertThat(alpha.get(SLICE)).contains(current);
+    }
+
+    @Test
+    void aRestoredRemovalSparesTheEndpointsOfALaterExport() {
+        exportAndBackUp();
+        federation.play(
+                new Outage("alpha", Fault.CUT_FROM_CONTROL, 15),
+                new Delete(new ResourceKey(ResourceType.SERVICE_EXPORTS, Manifests.APPS, "web")),
+                new Wait(10),
+                new BackUp(),
+                new Apply("web"),
+                WATCH);
+        StoredObject current = alpha.get(SLICE).orElseThrow();
+
+        federation.play(new Restore(0), new Wait(60));
+
+        assertThat(alpha.get(SLICE)).contains(current);
+    }
+
+    @Test
+    void aSecondaryGetsItsSignatureBack() {
+        federation.play(new Apply("orders"), WATCH);
+        String signature = volumeGroup(gamma).content().text("spec", "signature");
+
+        gamma.update(volumeGroup(gamma), root -> root.withObject("/spec").remove("signature"));
+        federation.play(WATCH);
+
+        assertThat(volumeGroup(gamma).content().text("spec", "signature"))
+                .isNotEmpty()
+                .isEqualTo(signature);
+    }
+
+    @Test
+    @Tag("long")
+    void anOverruledMemberCannotForgeAnEpoch() {
+        federation.play(new BackUp(), new Apply("orders"), WATCH, new Restore(0));
+        gamma.update(
+                volumeGroup(gamma),
+                root -> root.withObject("/spec").put("epoch", 9).put("primary", "gamma"));
+        federation.play(WATCH);
+        overrule(alpha, gamma);
+
+        federation.play(new Apply("orders"), WATCH);
+
+        assertThat(protection().epoch().value()).isLessThan(9);
+        assertThat(protection().reason()).contains("waiting for gamma");
     }
 
     private void exportAndBackUp() {

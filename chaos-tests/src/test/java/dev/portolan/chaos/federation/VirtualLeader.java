@@ -127,7 +127,7 @@ final class VirtualLeader implements ControlEndpoint {
                         scheduler.controller(),
                         api.crdController(),
                         ports.failures().controller(store, clock)));
-        var host = new MembersHost(_ -> clients, this::start, clock);
+        var host = new MembersHost(_ -> clients, this::start, clock, new Random(seed));
         MembersRuntime members =
                 MembersRuntime.start(
                         ports,

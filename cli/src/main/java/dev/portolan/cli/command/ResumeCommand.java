@@ -28,7 +28,9 @@ public final class ResumeCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "Shows what would change, and what prevents a resume.")
+            description =
+                    "Shows what would change, and what prevents a resume. Needs `patch` on"
+                            + " controlstates.")
     private boolean dryRun;
 
     @Option(

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -285,11 +286,20 @@ public final class MemberConnection implements AutoCloseable {
                 api, path, withFencing(body, Optional.of(live), term), guard.mayForce(existing));
     }
 
-    /** Returns true if the member's RBAC or admission refuses an apply in a dry run. */
+    /**
+     * Returns true if the member's RBAC or admission refuses an apply in a dry run.
+     *
+     * @throws MemberException UNREACHABLE without a definite answer
+     */
     public boolean wouldRefuse(Document object) {
         String path = resource(object).path(object.namespace().name(), object.name());
         String query = "?dryRun=All&force=true&fieldManager=" + ManagedMetadata.FIELD_MANAGER;
-        return !api.send("PATCH", path + query, "application/apply-patch+yaml", object).isSuccess();
+        MemberApi.Response response =
+                api.send("PATCH", path + query, "application/apply-patch+yaml", object);
+        if (response.code() >= 500 || Set.of(408, 409, 429).contains(response.code())) {
+            throw MemberException.unreachable(member(), response.message());
+        }
+        return !response.isSuccess();
     }
 
     /**

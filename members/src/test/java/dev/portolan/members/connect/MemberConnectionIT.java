@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -41,6 +42,7 @@ class MemberConnectionIT {
     private final List<String> requestedPaths = new CopyOnWriteArrayList<>();
     private final MemberClientFactory clients = new MemberClientFactory(TIMEOUT);
     private HttpServer server;
+    private volatile int otherCode = 404;
 
     @BeforeEach
     void start() throws IOException {
@@ -57,7 +59,7 @@ class MemberConnectionIT {
                                     .getBytes(StandardCharsets.UTF_8);
                     exchange.getResponseHeaders().add("Content-Type", "application/json");
                     exchange.sendResponseHeaders(
-                            documents.containsKey(path) ? 200 : 404, body.length);
+                            documents.containsKey(path) ? 200 : otherCode, body.length);
                     exchange.getResponseBody().write(body);
                     exchange.close();
                 });
@@ -132,6 +134,25 @@ class MemberConnectionIT {
             documents.put("/apis", groups.formatted("wardle.example.com"));
             assertThatThrownBy(inspector::findOccupant)
                     .hasMessageContaining("the API group wardle.example.com is unavailable");
+        }
+    }
+
+    @Test
+    void onlyADefiniteAnswerIsARefusal() {
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/apis", "{'kind': 'APIGroupList'}");
+        documents.put("/api/v1", resourceList("v1", "services", "Service"));
+        Document object =
+                Document.wrap(ObjectSkeleton.of("v1", "Service", Namespace.SYSTEM, "web"));
+
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            otherCode = 403;
+            assertThat(connection.wouldRefuse(object)).isTrue();
+            for (int code : List.of(429, 503)) {
+                otherCode = code;
+                assertThatThrownBy(() -> connection.wouldRefuse(object))
+                        .isInstanceOf(MemberException.class);
+            }
         }
     }
 

@@ -1,9 +1,6 @@
 package dev.portolan.model.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.hash.Hashing;
 
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -70,7 +67,6 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
      *     stale
      * @param leaders the latest leaders since then, oldest first
      * @param notTakenOver the reason for each copy that the last take-over left out
-     * @param signingKey a secret that no member learns; empty until the first one is reached
      * @param unheard the overruled members that may run protected applications of a lost state
      */
     @RecordBuilder
@@ -81,7 +77,6 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             long resumeTerm,
             List<Leader> leaders,
             Map<String, String> notTakenOver,
-            String signingKey,
             List<ClusterName> unheard)
             implements ControlStateStatusBuilder.With {
         public Status {
@@ -223,20 +218,6 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
     /** Returns what prevents a resume, as far as a leader has found it. */
     public List<Blocker> blockers() {
         return status.preview().orElse(Preview.EMPTY).blockers();
-    }
-
-    /** Signs a statement to a member, so that a stale state can believe it when it comes back. */
-    public String sign(ClusterName member, List<?> statement) {
-        return status.signingKey().isEmpty()
-                ? ""
-                : Hashing.hmacSha256(status.signingKey().getBytes(UTF_8))
-                        .hashString(member + " " + statement, UTF_8)
-                        .toString();
-    }
-
-    /** A state without a key knows nothing of the members, and can only believe them. */
-    public boolean verifies(ClusterName member, List<?> statement, String signature) {
-        return status.signingKey().isEmpty() || sign(member, statement).equals(signature);
     }
 
     /** Returns the term that fences a leader's writes to members. */

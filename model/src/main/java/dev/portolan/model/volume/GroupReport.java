@@ -1,7 +1,7 @@
 package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -53,8 +53,8 @@ public record GroupReport(ClusterName member, VolumeGroup group) {
         return newest.values();
     }
 
-    public boolean isSignedBy(ControlState control) {
-        return control.verifies(member, group.spec().grant(), group.spec().signature());
+    public boolean isSignedBy(FederationKey key) {
+        return key.verifies(member, group.spec().grant(), group.spec().signature());
     }
 
     /** Returns true if the member was promoted in this epoch. It may have stepped down since. */

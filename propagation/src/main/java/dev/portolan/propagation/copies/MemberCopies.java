@@ -8,10 +8,12 @@ import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.connect.WriteAuthority.Request;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.apply.CopyState;
@@ -19,6 +21,7 @@ import dev.portolan.propagation.apply.DependencyHold;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 import dev.portolan.propagation.pause.PauseGate;
@@ -151,6 +154,7 @@ final class MemberCopies {
 
     /**
      * Of a member that may serve but does not answer, a stale state has only outdated endpoints.
+     * One in pull mode never answers a rehearsal, and so only looks lost.
      */
     private static boolean knowsEndpoints(FederationSnapshot snapshot, ClusterName member) {
         ControlState control = snapshot.intents().control();
@@ -158,7 +162,10 @@ final class MemberCopies {
                 && control.blockers().stream()
                         .filter(blocker -> blocker.reason() == ControlState.Blocker.Reason.Silent)
                         .flatMap(blocker -> snapshot.members().find(blocker.member()).stream())
-                        .allMatch(silent -> silent.cluster().lostSince().isPresent());
+                        .map(silent -> silent.cluster())
+                        .allMatch(silent ->
+                                silent.lostSince().isPresent()
+                                        && silent.spec().mode() == ConnectionMode.Push);
     }
 
     private static boolean isStale(FederationSnapshot snapshot) {
@@ -187,7 +194,13 @@ final class MemberCopies {
     private boolean servesTraffic(ResourceKey key) {
         Optional<Document> live = Optional.ofNullable(view.managedObjects().get(key));
         Optional<Document> wanted = view.derivedObjects().map(objects -> objects.get(key));
-        return PauseGate.servesTraffic(new Request(view.member(), key, live, wanted));
+        // A service whose export this state has deleted may have been exported again.
+        boolean isUnknown =
+                live.flatMap(ImportNames::importedBy)
+                        .map(service -> service.key(ResourceType.SERVICE_IMPORTS))
+                        .filter(imported -> !snapshot.objects().containsKey(imported))
+                        .isPresent();
+        return !isUnknown && PauseGate.servesTraffic(new Request(view.member(), key, live, wanted));
     }
 
     /** Returns the inputs for an audit; empty while the object waits for its turn or its member. */

@@ -8,6 +8,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Leader;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
@@ -54,17 +55,16 @@ record LeaderLease(Document object) {
 
     /** Returns a member's lease, unless it is forged. */
     static Optional<LeaderLease> verified(
-            Optional<Document> object, ClusterName member, ControlState control) {
+            Optional<Document> object, ClusterName member, FederationKey key) {
         return object.map(LeaderLease::new)
                 .filter(lease ->
-                        control.verifies(member, lease.statement(), lease.annotation(SIGNATURE)));
+                        key.verifies(member, lease.statement(), lease.annotation(SIGNATURE)));
     }
 
-    Document renewal(ClusterName member, ControlState control, Instant now) {
+    Document renewal(ClusterName member, FederationKey key, Instant now) {
         return object.edit(root -> {
             root.withObject("/metadata").retain("name", "namespace", "annotations");
-            root.withObject("/metadata/annotations")
-                    .put(SIGNATURE, control.sign(member, statement()));
+            root.withObject("/metadata/annotations").put(SIGNATURE, key.sign(member, statement()));
             root.withObject("/spec").put("renewTime", MICRO_TIME.format(now));
         });
     }
@@ -97,8 +97,7 @@ record LeaderLease(Document object) {
                 && known.stream()
                         .noneMatch(leader ->
                                 leader.id().equals(announced.id())
-                                        && leader.revision() >= announced.revision())
-                && !state.signingKey().isEmpty();
+                                        && leader.revision() >= announced.revision());
     }
 
     private List<?> statement() {

@@ -6,6 +6,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Leader;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
@@ -24,12 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * Renews the {@link LeaderLease} in each member, and pauses the control cluster if a lease shows
@@ -42,6 +45,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
     private final Function<ClusterName, MemberConnection> members;
     private final PauseGate gate;
     private final LeaseSightings sightings;
+    private final RandomGenerator random;
     private final Term term;
     private final String id;
 
@@ -53,11 +57,13 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             Function<ClusterName, MemberConnection> members,
             PauseGate gate,
             LeaseSightings sightings,
+            RandomGenerator random,
             Term term) {
         this.leader = leader;
         this.members = members;
         this.gate = gate;
         this.sightings = sightings;
+        this.random = random;
         this.term = term;
         id = term.value() + "@" + leader.clock().instant();
     }
@@ -83,7 +89,10 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             LeaderContext leader, ClusterName member, Optional<LeaderLease> lease) {
         Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
         ControlState control = ControlState.of(stored);
-        if (control.isStale() || lease.isEmpty() || !lease.get().overtakes(control.status())) {
+        if (control.isStale()
+                || lease.isEmpty()
+                || !lease.get().overtakes(control.status())
+                || FederationKey.in(leader.store()).secret().isEmpty()) {
             return true;
         }
         long known =
@@ -103,7 +112,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
 
     private static Optional<LeaderLease> read(LeaderContext leader, MemberConnection connection) {
         Optional<Document> object = connection.get(leader.federation().leaderLease());
-        return LeaderLease.verified(object, connection.member(), ControlState.in(leader.store()));
+        return LeaderLease.verified(object, connection.member(), FederationKey.in(leader.store()));
     }
 
     @Override
@@ -140,7 +149,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
                 return ReconcileResult.RETRY;
             }
         } catch (MemberException e) {
-            sightings.forget(member);
+            sightings.recordFailure(member);
             if (e.reason() == MemberException.Reason.REFUSED) {
                 leader.recordOnMember(
                         member,
@@ -165,7 +174,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         Function<LeaderLease, Document> renewal =
                 found ->
                         found.renewal(
-                                member, ControlState.in(leader.store()), leader.clock().instant());
+                                member, FederationKey.in(leader.store()), leader.clock().instant());
         if (ControlState.in(leader.store()).isStale()) {
             // A lease that cannot be renewed stays unchanged under a live leader, too.
             sightings.record(
@@ -175,8 +184,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         sightings.forget(member);
         ResourceKey key = leader.federation().leaderLease();
         Duration duration = leader.options().heartbeatTimeout();
-        return recordAnnouncement(
-                        snapshot.members().find(member).orElseThrow().object().content().uid())
+        return recordAnnouncement()
                 .map(self -> LeaderLease.of(key, self, snapshot.members().keySet(), duration))
                 .map(renewal)
                 .map(object -> connection.apply(object, term, MemberConnection.WriteGuard.NONE))
@@ -186,10 +194,8 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
     /**
      * Returns what the log allows this leader to announce; empty after a conflict. It advances only
      * if a member was changed, so an idle log stays idle.
-     *
-     * @param memberUid a random value that the member does not learn, for the first signing key
      */
-    private synchronized Optional<Leader> recordAnnouncement(String memberUid) {
+    private synchronized Optional<Leader> recordAnnouncement() {
         Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
         ControlState control = ControlState.of(stored);
         List<Leader> leaders = new ArrayList<>(control.status().leaders());
@@ -208,11 +214,13 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             leaders.removeFirst();
         }
         ControlState.Status status = control.status().withLeaders(leaders);
-        if (status.signingKey().isEmpty()) {
-            status = status.withSigningKey(memberUid + " " + id);
+        Instant now = leader.clock().instant();
+        List<Write> writes = new ArrayList<>();
+        writes.add(control.withStatus(status).replacing(stored, now));
+        if (FederationKey.in(leader.store()).secret().isEmpty()) {
+            writes.add(Write.create(FederationKey.SECRET, FederationKey.newSecret(random, now)));
         }
-        Write write = control.withStatus(status).replacing(stored, leader.clock().instant());
-        if (!(leader.store().write(write) instanceof WriteOutcome.Written)) {
+        if (!(leader.store().write(writes) instanceof WriteOutcome.Written)) {
             return Optional.empty();
         }
         announcedChanges = changes;

@@ -17,10 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 public final class LeaseSightings {
-    private record Sighting(
-            Optional<LeaderLease> lease, long firstNanos, long lastNanos, boolean wasRenewed) {}
+    private record Sighting(Optional<LeaderLease> lease, long unchangedNanos, boolean wasRenewed) {}
 
     private final Map<ClusterName, Sighting> byMember = new ConcurrentHashMap<>();
+
+    /** The time of each member's latest read, unless that has failed. */
+    private final Map<ClusterName, Long> readNanos = new ConcurrentHashMap<>();
+
     private final Ticker ticker;
     private final Duration maxAge;
 
@@ -34,30 +37,39 @@ public final class LeaseSightings {
 
     void record(ClusterName member, Optional<LeaderLease> lease) {
         long now = ticker.read();
+        long elapsed = now - readNanos.getOrDefault(member, now);
         byMember.compute(
                 member,
                 (_, last) ->
                         last != null && last.lease().equals(lease)
-                                ? new Sighting(lease, last.firstNanos(), now, last.wasRenewed())
-                                : new Sighting(
-                                        lease, now, now, last != null && last.lease().isPresent()));
+                                ? new Sighting(
+                                        lease, last.unchangedNanos() + elapsed, last.wasRenewed())
+                                : new Sighting(lease, 0, last != null && last.lease().isPresent()));
+        readNanos.put(member, now);
+    }
+
+    /** Stops the clock until the next read: a live leader may be unable to renew, too. */
+    void recordFailure(ClusterName member) {
+        readNanos.remove(member);
     }
 
     void forget(ClusterName member) {
         byMember.remove(member);
+        readNanos.remove(member);
     }
 
     /** Returns empty if the member answers, and its lease has expired. */
     Optional<Blocker.Reason> objectionOf(ClusterName member) {
+        Long lastNanos = readNanos.get(member);
         Sighting seen = byMember.get(member);
-        if (seen == null || ticker.read() - seen.lastNanos() > maxAge.toNanos()) {
+        if (seen == null || lastNanos == null || ticker.read() - lastNanos > maxAge.toNanos()) {
             return Optional.of(Blocker.Reason.Silent);
         }
         if (seen.lease().isEmpty()) {
             return Optional.of(Blocker.Reason.NoLease);
         }
         return seen.lease()
-                .filter(lease -> seen.lastNanos() - seen.firstNanos() < lease.duration().toNanos())
+                .filter(lease -> seen.unchangedNanos() < lease.duration().toNanos())
                 .map(_ ->
                         seen.wasRenewed()
                                 ? Blocker.Reason.OtherLeader

@@ -13,6 +13,7 @@ import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Blocker.Reason;
 import dev.portolan.model.cluster.ControlState.Preview;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
@@ -174,7 +175,6 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         return ControlState.INITIAL.withStatus(
                 ControlState.INITIAL
                         .status()
-                        .withSigningKey(control.status().signingKey())
                         .withUnheard(unheard(control.spec().overrule(), snapshot))
                         .withResumeTerm(highest + TERM_LEAD)
                         .withTermOffset(highest + TERM_LEAD - term.value()));
@@ -238,12 +238,12 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
      * A resume must not return an application to old data. The newest grant is proven if its
      * primary and all replicas report, because the next one would have gone to one of them.
      */
-    private static Map<ClusterName, Reason> objections(
+    private Map<ClusterName, Reason> objections(
             ResourceKey key, Collection<GroupReport> reports, FederationSnapshot snapshot) {
         Map<ClusterName, Reason> objections = new TreeMap<>();
         List<GroupReport> signed = new ArrayList<>();
         for (GroupReport report : reports) {
-            if (report.isSignedBy(snapshot.intents().control())) {
+            if (report.isSignedBy(FederationKey.in(leader.store()))) {
                 signed.add(report);
             } else {
                 objections.put(report.member(), Reason.Unsigned);

@@ -8,14 +8,16 @@ import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberClients;
 import dev.portolan.model.resource.ResourceStore;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
- * The network, threads and monotonic clock of a {@link MembersRuntime}, which a simulation
- * replaces.
+ * The network, threads, monotonic clock and randomness of a {@link MembersRuntime}, which a
+ * simulation replaces.
  *
  * @param clients creates the clients for a request timeout
  * @param driver runs controllers until its result is closed
@@ -23,10 +25,12 @@ import java.util.function.Function;
 public record MembersHost(
         Function<Duration, MemberClients> clients,
         BiFunction<ControllerRuntime.Ports, List<Controller<?>>, ResourceStore.Subscription> driver,
-        Ticker ticker) {
+        Ticker ticker,
+        RandomGenerator random) {
     public static final MembersHost LIVE =
             new MembersHost(
                     MemberClientFactory::new,
                     (ports, controllers) -> ControllerRuntime.start(ports, controllers)::close,
-                    Ticker.systemTicker());
+                    Ticker.systemTicker(),
+                    new SecureRandom());
 }

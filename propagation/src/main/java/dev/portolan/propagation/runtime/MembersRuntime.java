@@ -71,6 +71,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * The entry point of member cluster management on a control node. Every node keeps connections to
@@ -165,7 +166,7 @@ public final class MembersRuntime implements AutoCloseable {
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections));
         connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
-        List<Controller<?>> all = new ArrayList<>(observers(host.ticker()));
+        List<Controller<?>> all = new ArrayList<>(observers(host.ticker(), host.random()));
         all.addAll(leaderControllers(limitedStore, writes, extensions));
         controllers = host.driver().apply(ports, all);
     }
@@ -188,7 +189,7 @@ public final class MembersRuntime implements AutoCloseable {
     }
 
     /** Returns the controllers that follow the store and the members, and pause or resume. */
-    private List<Controller<?>> observers(Ticker ticker) {
+    private List<Controller<?>> observers(Ticker ticker, RandomGenerator random) {
         var sightings = new LeaseSightings(ticker, options.heartbeatTimeout());
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed()),
@@ -214,6 +215,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 sessions::verifiedConnection,
                                                 gate,
                                                 sightings,
+                                                random,
                                                 term))
                         .withMaxBackoff(options.probeInterval()),
                 Controller.of(

@@ -7,7 +7,6 @@ import com.google.common.base.Ticker;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
@@ -77,13 +76,11 @@ public final class ReplicationControllers {
                     .map(stored -> MemberCluster.read(stored.content()));
         }
 
-        /** Signs a spec, and writes it to a member's VolumeGroup. */
+        /** Writes a spec to a member's VolumeGroup. */
         void apply(ClusterName member, VolumeGroup.Spec spec, Term term) {
             ResourceKey key = ApplicationViewReader.volumeGroupKey(GroupName.parse(spec.group()));
             ObjectNode object = ObjectSkeleton.of("portolan.dev/v1alpha1", VolumeGroup.KIND, key);
-            String signature = ControlState.in(store).sign(member, spec.grant());
-            object.set(
-                    "spec", Json.tree(signature.isEmpty() ? spec : spec.withSignature(signature)));
+            object.set("spec", Json.tree(spec));
             members.apply(member, Document.wrap(object), term);
         }
 

@@ -5,6 +5,7 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Blocker;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
@@ -70,10 +71,11 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
             return ReconcileResult.DONE;
         }
         failPendingOperations(key);
+        FederationKey signer = FederationKey.in(ports.store());
         Stream<GroupReport> reports =
                 reports()
                         .filter(found ->
-                                found.application().equals(key) && found.isSignedBy(control));
+                                found.application().equals(key) && found.isSignedBy(signer));
         List<GroupReport> primaries =
                 GroupReport.newest(reports).stream().filter(GroupReport::isOfPrimary).toList();
         List<String> obstacles = new ArrayList<>();

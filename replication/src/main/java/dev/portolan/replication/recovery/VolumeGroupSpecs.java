@@ -6,6 +6,7 @@ import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.SnapshotHooks;
@@ -98,14 +99,16 @@ final class VolumeGroupSpecs {
 
     /**
      * Returns the spec updates for reachable secondaries: the selected replicas, and any member
-     * with a spec from an older epoch, such as a former primary, with divergences to discard, or
-     * with a part in a Restore.
+     * with a spec from an older epoch, such as a former primary, with a wrong signature, with
+     * divergences to discard, or with a part in a Restore.
      */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
                 .forEach((member, volumeGroup) -> {
                     if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0
+                            || !new GroupReport(member, volumeGroup)
+                                    .isSignedBy(context.view().signer())
                             || !volumeGroup.status().divergences().isEmpty()
                             || !RollbackDecider.specFor(context.view(), group, grant, member)
                                     .equals(volumeGroup.spec().rollback())) {
@@ -144,33 +147,36 @@ final class VolumeGroupSpecs {
         boolean sendsToPrimary =
                 rollback.filter(wanted -> wanted.stage() == Rollback.Stage.Send).isPresent();
         Duration interval = context.policy().rpoDuration().dividedBy(3);
-        return new Spec(
-                group.name().toString(),
-                role,
-                group.claims().stream().map(ClaimStorage::claim).toList(),
-                grant.epoch(),
-                context.term(),
-                Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
-                isPrimary
-                        ? targets()
-                        : receiverOf(grant.primary()).filter(_ -> sendsToPrimary).stream().toList(),
-                Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
-                role == Role.Primary ? controlVote() : 0,
-                Optional.of(grant.primary()),
-                storageOn(member),
-                new VolumeGroup.Workload(isScaledToZero(), hooksOn(member)),
-                terms.filter(_ -> role == Role.Primary),
-                context.application().spec().discard().stream()
-                        .filter(id -> id.group().equals(group.name().group()))
-                        .map(Divergence.Id::epoch)
-                        .toList(),
-                context.policy().moverSettings(),
-                rollback,
-                (isPrimary || moveIsDue)
-                        ? TrialRequest.tokenFor(context.view(), grant, member)
-                        : "",
-                isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty(),
-                group.volumeGroupOn(member).map(found -> found.spec().signature()).orElse(""));
+        var spec =
+                new Spec(
+                        group.name().toString(),
+                        role,
+                        group.claims().stream().map(ClaimStorage::claim).toList(),
+                        grant.epoch(),
+                        context.term(),
+                        Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
+                        isPrimary
+                                ? targets()
+                                : receiverOf(grant.primary()).filter(_ -> sendsToPrimary).stream()
+                                        .toList(),
+                        Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
+                        role == Role.Primary ? controlVote() : 0,
+                        Optional.of(grant.primary()),
+                        storageOn(member),
+                        new VolumeGroup.Workload(isScaledToZero(), hooksOn(member)),
+                        terms.filter(_ -> role == Role.Primary),
+                        context.application().spec().discard().stream()
+                                .filter(id -> id.group().equals(group.name().group()))
+                                .map(Divergence.Id::epoch)
+                                .toList(),
+                        context.policy().moverSettings(),
+                        rollback,
+                        (isPrimary || moveIsDue)
+                                ? TrialRequest.tokenFor(context.view(), grant, member)
+                                : "",
+                        isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty(),
+                        /* signature= */ "");
+        return spec.withSignature(context.view().signer().sign(member, spec.grant()));
     }
 
     /** A member that the workload's policy may not use keeps the hooks that it has. */

@@ -2,6 +2,7 @@ package dev.portolan.replication.view;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -67,6 +68,7 @@ public record ApplicationView(
         Map<ClusterName, CopyCheck> copyChecks,
         PlacePermission hookPermission,
         BackupView backups,
+        FederationKey signer,
         boolean paused) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);

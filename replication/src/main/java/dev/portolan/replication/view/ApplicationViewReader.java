@@ -9,6 +9,7 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
@@ -259,6 +260,7 @@ public final class ApplicationViewReader {
                         copyChecks,
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups),
+                        FederationKey.in(store),
                         ControlState.in(store).isPaused());
         return new Result(view, surplus);
     }
@@ -480,27 +482,28 @@ public final class ApplicationViewReader {
         Optional<Grant> grant =
                 lease.isEmpty() && grantWithoutLease.isEmpty()
                         ? Optional.empty()
-                        : epochs.current(name);
+                        : epochs.current(name)
+                                .map(found -> queryAllMembers ? found.restored() : found);
         Set<ClusterName> reachable = new HashSet<>(responses.reachable());
         responses
                 .volumeGroups()
                 .forEach((member, group) -> {
                     if (grant.isPresent()
-                            && isForged(new GroupReport(member, group), grant.get(), control)) {
+                            && isForged(new GroupReport(member, group), grant.get())) {
                         reachable.remove(member);
                     }
                 });
         return new GroupView(
                 name,
                 claims,
-                queryAllMembers ? grant.map(Grant::restored) : grant,
+                grant,
                 lease,
                 reachable,
                 Maps.filterKeys(responses.volumeGroups(), reachable::contains));
     }
 
     /** Only a signed report may overrule a restored grant. Any other counts as no answer. */
-    private static boolean isForged(GroupReport report, Grant grant, ControlState control) {
+    private boolean isForged(GroupReport report, Grant grant) {
         boolean contradicts =
                 report.knowsEpochAfter(grant.epoch())
                         || (report.epoch().equals(grant.epoch())
@@ -509,7 +512,9 @@ public final class ApplicationViewReader {
                                         .primary()
                                         .equals(Optional.of(grant.primary())));
         return report.knowsEpochAfter(new Epoch(grant.epoch().value() + MAX_LOST_EPOCHS))
-                || (grant.isRestored() && contradicts && !report.isSignedBy(control));
+                || (grant.isRestored()
+                        && contradicts
+                        && !report.isSignedBy(FederationKey.in(store)));
     }
 
     /**

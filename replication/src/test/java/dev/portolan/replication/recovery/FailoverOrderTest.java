@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.view.ApplicationView;
@@ -63,6 +64,8 @@ class FailoverOrderTest {
                         Map.of(),
                         PlacePermission.EVERYWHERE,
                         BackupView.NONE,
+                        new FederationKey(Optional.empty()),
+
                         /* paused= */ false);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }

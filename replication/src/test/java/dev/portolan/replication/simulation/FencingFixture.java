@@ -2,6 +2,7 @@ package dev.portolan.replication.simulation;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
@@ -150,6 +151,8 @@ final class FencingFixture {
                 Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,
+                new FederationKey(Optional.empty()),
+
                 /* paused= */ false);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -211,6 +212,8 @@ class ProtectionStatusBuilderTest {
                 Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,
+                new FederationKey(Optional.empty()),
+
                 /* paused= */ false);
     }
 

@@ -84,7 +84,6 @@ spec:
                       id: {type: string, description: The holder of the leader's Lease in the members.}
                       term: {type: integer, format: int64, description: "Its term, with the offset."}
                       revision: {type: integer, format: int64, description: The latest revision that it has announced to the members.}
-                signingKey: {type: string, description: The secret that signs the leader's Leases and the grants in VolumeGroups. No member may learn it.}
                 unheard:
                   type: array
                   description: The overruled members that may run protected applications of a lost state. New protection waits for their answer.
