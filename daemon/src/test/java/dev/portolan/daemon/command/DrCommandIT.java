@@ -146,6 +146,12 @@ class DrCommandIT {
                     .isEqualTo(recovery.describe());
             await().atMost(TIMEOUT)
                     .until(() ->
+                            status(federation, "db")
+                                    .lastRecovery()
+                                    .flatMap(Recovery::outageSeconds)
+                                    .isPresent());
+            await().atMost(TIMEOUT)
+                    .until(() ->
                             metrics(federation)
                                     .contains(
                                             "portolan_dr_last_recovery_outage_seconds{application=\"db\""));
