@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
@@ -94,6 +95,33 @@ final class OverrideAdmissionTest {
                                 .text("message"))
                 .contains("PlacementPolicy default/p", "override \"london\" fails for member lon");
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", "'paused':false,"));
+    }
+
+    @Test
+    void aFormerPolicyChecksOnlyTheTemplatesThatItStillPlaces() {
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", "'paused':true,"));
+        api.expect(201, "edda", "POST", POLICIES, policy("p", PAUSE, ""));
+        api.expect(200, "edda", "DELETE", POLICIES + "/p", "");
+        String former =
+                api.store()
+                        .list(FormerPolicy.TYPE, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()
+                        .getFirst()
+                        .key()
+                        .name();
+        api.expect(
+                201,
+                "root",
+                "POST",
+                POLICIES.replace("placementpolicies", "placements"),
+                """
+                {'metadata':{'name':'web-deployment'},'spec':{'policy':'PlacementPolicy default/%s',
+                 'workload':{'apiVersion':'apps/v1','kind':'Deployment','name':'web'}}}
+                """
+                        .formatted(former));
+
+        api.expect(422, "edda", "PATCH", DEPLOYMENTS + "/web", "{'spec':{'paused':null}}");
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("other", ""));
     }
 
     @Test

@@ -24,6 +24,9 @@ public final class FormerPolicy {
     /** Sorts before all characters of a name, so a copy keeps the precedence of its policy. */
     private static final String SEPARATOR = "#";
 
+    /** Enough that nobody can craft a policy whose copy replaces another. */
+    private static final int DIGEST_DIGITS = 32;
+
     private FormerPolicy() {}
 
     /** Returns the copy of a policy. Equal versions get the same name. */
@@ -38,7 +41,7 @@ public final class FormerPolicy {
                 Hashing.sha256().hashString(root.toString(), StandardCharsets.UTF_8).toString();
         root.putObject("metadata")
                 .put("namespace", policy.namespace().name())
-                .put("name", policy.name() + SEPARATOR + digest.substring(0, 10));
+                .put("name", policy.name() + SEPARATOR + digest.substring(0, DIGEST_DIGITS));
         return Document.wrap(root).pack();
     }
 

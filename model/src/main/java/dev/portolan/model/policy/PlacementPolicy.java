@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -235,6 +236,18 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                 && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
     }
 
+    /**
+     * Returns true if this policy's present rules bind a deselected object, so that its owner
+     * cannot escape them by relabelling it. A policy for other kinds or names does not, since its
+     * author may have no right to the object.
+     *
+     * @param named the policy in the object's Placement
+     */
+    public boolean stillBinds(Document object, ResourceKey named) {
+        return key().equals(FormerPolicy.originOf(named))
+                && spec.resourceSelectors().stream().anyMatch(selector -> selector.covers(object));
+    }
+
     /** Returns true for a {@link FormerPolicy}. */
     public boolean isFormer() {
         return FormerPolicy.isName(name);
@@ -248,6 +261,18 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
 
     public static boolean isTypeOrFormer(ResourceType type) {
         return isType(type) || type.equals(FormerPolicy.TYPE);
+    }
+
+    /** Returns the stored policies, also former ones, that can apply in a namespace. */
+    public static Stream<Document> inReachOf(
+            Namespace namespace, BiFunction<ResourceType, Namespace, List<Document>> lister) {
+        return Stream.of(Namespace.NONE, namespace)
+                .distinct()
+                .flatMap(scope ->
+                        Stream.concat(
+                                lister.apply(key(scope, "").type(), scope).stream(),
+                                lister.apply(FormerPolicy.TYPE, scope).stream()
+                                        .filter(copy -> copy.namespace().equals(scope))));
     }
 
     public ResourceKey key() {

@@ -124,12 +124,21 @@ public record ResourceSelector(
                                 with().apiVersion(entry.getKey()).kind(entry.getValue()).build());
     }
 
-    public boolean matches(Document object) {
+    /** Returns true if the selector would match the object with other labels and annotations. */
+    boolean covers(Document object) {
+        return matchesKindAndName(object) && (helmRelease.isPresent() || matchesScope(object));
+    }
+
+    private boolean matchesKindAndName(Document object) {
         return (hasKind()
                         ? kind.equals(object.kind()) && matchesVersion(object.apiVersion())
                         : impliesKindOf(object))
+                && name.map(object.name()::equals).orElse(true);
+    }
+
+    public boolean matches(Document object) {
+        return matchesKindAndName(object)
                 && matchesScope(object)
-                && name.map(object.name()::equals).orElse(true)
                 && labelSelector
                         .map(selector -> selector.matches(labelsNamedBy(selector, object)))
                         .orElse(true);

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
@@ -8,13 +9,12 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
@@ -22,9 +22,26 @@ import java.util.function.Function;
  *
  * <p>Several policies can reach one object through the workloads that depend on it. Their rules
  * apply in reverse order of precedence, and those of the policy that places the object itself come
- * last, so that they win.
+ * last, so that they win. Of several versions of one policy, only the newest applies.
  */
 final class PolicyOverrides {
+    private static final Comparator<Source> FRESHNESS =
+            Comparator.comparing((Source source) -> !source.policy().isFormer())
+                    .thenComparing(source -> source.stored().revision())
+                    .thenComparing(Source::isOwn);
+    private static final Comparator<Source> ORDER =
+            Comparator.comparing(Source::isOwn)
+                    .thenComparing(Source::policy, PlacementPolicy.PRECEDENCE.reversed());
+
+    private record Source(PlacementPolicy policy, StoredObject stored, boolean isOwn) {
+        Overrides rulesFor(Document object) {
+            return (isOwn
+                            ? Overrides.forPlaced(policy, object)
+                            : Overrides.forDependency(policy, object))
+                    .writtenBy(PolicyAuthor.of(stored.content()));
+        }
+    }
+
     private PolicyOverrides() {}
 
     /** Returns {@link Overrides#UNKNOWN} if a Placement is out of date. */
@@ -35,9 +52,7 @@ final class PolicyOverrides {
         List<PlacedWorkload> propagating =
                 users.stream().filter(user -> user.propagates(template.key())).toList();
 
-        Map<String, Optional<PolicyAuthor>> authors = new HashMap<>();
-        Optional<PlacementPolicy> own = Optional.empty();
-        Set<PlacementPolicy> reaching = new TreeSet<>(PlacementPolicy.PRECEDENCE.reversed());
+        Map<ResourceKey, Source> byOrigin = new HashMap<>();
         for (PlacedWorkload user : propagating) {
             Optional<ResourceKey> policyKey = user.placement().policyKey();
             if (policyKey.isEmpty()) {
@@ -55,26 +70,18 @@ final class PolicyOverrides {
                             .isPresent()) {
                 return Overrides.UNKNOWN;
             }
+            boolean isOwn = user.workload().equals(template.key());
             policy.ifPresent(found ->
-                    authors.computeIfAbsent(
-                            found.display(), _ -> PolicyAuthor.of(stored.get().content())));
-            if (user.workload().equals(template.key())) {
-                own = policy;
-            } else {
-                policy.ifPresent(reaching::add);
-            }
+                    byOrigin.merge(
+                            FormerPolicy.originOf(found.key()),
+                            new Source(found, stored.get(), isOwn),
+                            BinaryOperator.maxBy(FRESHNESS)));
         }
-        own.ifPresent(
-                placing -> reaching.removeIf(policy -> policy.display().equals(placing.display())));
-        Document content = template.content();
-        Function<PlacementPolicy, Optional<PolicyAuthor>> author =
-                policy -> authors.getOrDefault(policy.display(), Optional.empty());
-        List<Overrides> parts = new ArrayList<>();
-        reaching.forEach(policy ->
-                parts.add(
-                        Overrides.forDependency(policy, content).writtenBy(author.apply(policy))));
-        own.ifPresent(policy ->
-                parts.add(Overrides.forPlaced(policy, content).writtenBy(author.apply(policy))));
+        List<Overrides> parts =
+                byOrigin.values().stream()
+                        .sorted(ORDER)
+                        .map(source -> source.rulesFor(template.content()))
+                        .toList();
         return parts.isEmpty() ? Overrides.NONE : Overrides.concat(parts);
     }
 

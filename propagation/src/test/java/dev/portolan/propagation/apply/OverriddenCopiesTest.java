@@ -165,6 +165,24 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     }
 
     @Test
+    void aSharedDependencyGetsOnlyTheNewestOverridesOfAPolicy() {
+        String rule = "{'name':'%s','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}";
+        Document former =
+                FormerPolicy.of(policy("p").withOverride(rule.formatted("old")).document());
+        putPolicy(policy("p").withOverride(rule.formatted("new")));
+        put(FormerPolicy.TYPE, former);
+        addPlacement("ConfigMap", "settings", former.name(), "");
+        replan();
+        assertThat(desiredObjects)
+                .hasEntrySatisfying(
+                        key(ResourceType.CONFIG_MAPS, "settings"),
+                        desired ->
+                                assertThat(desired.overrides().rules())
+                                        .extracting(OverrideRule::name)
+                                        .containsExactly("new"));
+    }
+
+    @Test
     void theRulesOfSeveralPoliciesApplyToADependencyWithItsOwnPolicyLast() {
         String rule = "{'name':'%s','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}";
         put(ResourceType.DEPLOYMENTS, deployment("api", 1));

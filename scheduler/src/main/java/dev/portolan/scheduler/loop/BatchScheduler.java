@@ -79,6 +79,7 @@ final class BatchScheduler {
             SchedulingView view,
             WorkQueue workQueue,
             SkippedWorkloadReporter skipped,
+            FormerPolicies formerPolicies,
             boolean isWhatIf) {
         this.removals =
                 isWhatIf
@@ -88,7 +89,7 @@ final class BatchScheduler {
         this.decider = decider;
         this.cache = cache;
         this.workloads = workloads;
-        this.formerPolicies = new FormerPolicies(cache, workloads, inFlight);
+        this.formerPolicies = formerPolicies;
         this.gangs = new GangScheduling(cache, workloads);
         this.inFlight = inFlight;
         this.view = view;
@@ -140,10 +141,6 @@ final class BatchScheduler {
         return gangs.missingMembers(selected).stream()
                 .filter(key -> !inFlight.contains(key))
                 .toList();
-    }
-
-    FormerPolicies formerPolicies() {
-        return formerPolicies;
     }
 
     /**

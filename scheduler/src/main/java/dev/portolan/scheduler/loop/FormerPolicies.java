@@ -10,9 +10,11 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.queue.RetryQueue;
 import dev.portolan.scheduler.loop.queue.WatchEventClassifier;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,6 +33,7 @@ final class FormerPolicies {
     private final WorkloadCache workloads;
     private final InFlightPlacements inFlight;
     private final Set<ResourceKey> unchecked = new TreeSet<>();
+    private Optional<Instant> retryAt = Optional.empty();
 
     FormerPolicies(ClusterCache cache, WorkloadCache workloads, InFlightPlacements inFlight) {
         this.cache = cache;
@@ -39,9 +42,9 @@ final class FormerPolicies {
     }
 
     /**
-     * Returns the display name of the version of a placement's policy that last selected its
-     * template. If that is the present one, the state machine copies it when the Placement names
-     * the copy.
+     * Returns the display name of the copy of a placement's policy: of the present version if that
+     * still binds the template, or else of the last that selected it. The state machine copies the
+     * present version when the Placement names the copy.
      */
     Optional<String> lastOf(ResourceKey key) {
         Placement placement = cache.placement(key).orElseThrow();
@@ -59,14 +62,28 @@ final class FormerPolicies {
                         .filter(version -> cache.policies().containsKey(version.key()))
                         .sorted(Comparator.comparing(StoredObject::revision).reversed())
                         .toList();
-        return versions.stream()
-                .filter(version -> selects(version.key(), key))
-                .findFirst()
+        return placement
+                .policyKey()
+                .flatMap(named -> bindingOrigin(named, key))
+                .or(() ->
+                        versions.stream()
+                                .filter(version -> selects(version.key(), key))
+                                .findFirst())
                 .or(() -> versions.stream().findFirst())
                 .map(StoredObject::content)
                 .map(policy ->
                         FormerPolicy.isName(policy.name()) ? policy : FormerPolicy.of(policy))
                 .map(copy -> PlacementPolicy.display(copy.namespace(), copy.name()));
+    }
+
+    private Optional<StoredObject> bindingOrigin(ResourceKey named, ResourceKey placement) {
+        PlacementPolicy origin = cache.policies().get(FormerPolicy.originOf(named));
+        return origin == null
+                ? Optional.empty()
+                : workloads
+                        .template(placement)
+                        .filter(template -> origin.stillBinds(template.content(), named))
+                        .flatMap(_ -> cache.get(origin.key()));
     }
 
     private boolean selects(ResourceKey policy, ResourceKey placement) {
@@ -101,7 +118,19 @@ final class FormerPolicies {
                 .forEach(copy -> unchecked.add(copy.key()));
     }
 
-    List<SchedulingEffect> deleteUnused() {
+    void onDeletionFailed(Instant now) {
+        retryAt = Optional.of(now.plus(RetryQueue.MAX_BACKOFF));
+    }
+
+    Optional<Instant> nextDeadline() {
+        return retryAt;
+    }
+
+    List<SchedulingEffect> deleteUnused(Instant now) {
+        if (retryAt.filter(due -> !now.isBefore(due)).isPresent()) {
+            retryAt = Optional.empty();
+            recheckAll();
+        }
         List<SchedulingEffect> deletions = new ArrayList<>();
         Set<ResourceKey> busy = new HashSet<>();
         if (!unchecked.isEmpty()) {

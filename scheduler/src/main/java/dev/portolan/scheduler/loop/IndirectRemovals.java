@@ -115,17 +115,9 @@ final class IndirectRemovals {
     private Optional<Held> review(
             Placement current, PlacementPolicy policy, Plan plan, Instant now) {
         var loss = PlannedLoss.of(current, plan, cache, now);
-        boolean hasPods = plan.workload().request().pods() > 0;
         if (loss.kept().isEmpty()) {
             return Optional.empty();
         }
-        // Workloads may start in a new member meanwhile, and need the objects without pods there.
-        boolean proceedsInPart =
-                loss.isUrgent()
-                        || (!hasPods
-                                && plan.clusters().stream()
-                                        .anyMatch(share ->
-                                                !current.members().contains(share.cluster())));
         return triggerOf(current, policy, plan.workload(), loss)
                 .filter(trigger -> isIndirect(trigger, current, policy))
                 .flatMap(trigger ->
@@ -133,7 +125,7 @@ final class IndirectRemovals {
                 .map(hold ->
                         new Held(
                                 hold,
-                                proceedsInPart
+                                loss.isUrgent()
                                         ? Optional.of(loss.revertIn(plan, current))
                                         : Optional.empty()));
     }
@@ -188,8 +180,12 @@ final class IndirectRemovals {
     private boolean isIndirect(Trigger trigger, Placement current, PlacementPolicy policy) {
         List<ResourceSelector> selectors = policy.spec().resourceSelectors();
         boolean namesOne = selectors.size() == 1 && selectors.getFirst().name().isPresent();
+        // Scaling during a hold already writes the new policy into the Placement.
         boolean takesOver =
-                !current.policyKey().map(FormerPolicy::originOf).equals(Optional.of(policy.key()));
+                recorded(current).isPresent()
+                        || !current.policyKey()
+                                .map(FormerPolicy::originOf)
+                                .equals(Optional.of(policy.key()));
         return cache.placesSeveral(policy)
                 || switch (trigger) {
                     case MemberEdit, OtherEdit -> !(namesOne && policy.spec().evictUnmatched());

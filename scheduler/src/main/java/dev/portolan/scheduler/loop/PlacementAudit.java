@@ -50,8 +50,7 @@ final class PlacementAudit {
 
     private boolean differs(ResourceKey key) {
         Optional<Document> template = workloads.template(key).map(StoredObject::content);
-        Optional<String> policy =
-                template.flatMap(cache.matcher()::match).map(PlacementPolicy::display);
+        Optional<String> policy = template.flatMap(cache::policyFor).map(PlacementPolicy::display);
         Placement placement = cache.placement(key).orElse(null);
         if (placement == null || template.isEmpty()) {
             return policy.isPresent();

@@ -4,7 +4,9 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +30,8 @@ import java.util.stream.Stream;
  *
  * @param kept the shares that the losing members have while the removal waits
  * @param stoppedReplicas the lost replicas that start nowhere else
- * @param isUrgent whether the plan also follows the template, a drain or a failover
+ * @param isUrgent whether the plan also follows the template, a drain or a failover, or takes an
+ *     object without pods to a new member
  */
 record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUrgent) {
 
@@ -77,9 +81,13 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
             }
         }
         int stopped = Math.clamp(shortfall, 0, lost);
-        boolean isUrgent = evacuates || before != after || hasNewNeeds(current, plan.workload());
+        boolean hasPods = plan.workload().request().pods() > 0;
+        // Workloads may start in a new member, and need the objects without pods there.
+        boolean spreads = !hasPods && !current.members().containsAll(next.keySet());
+        boolean isUrgent =
+                evacuates || spreads || before != after || hasNewNeeds(current, plan.workload());
         // A move cannot be split, and stops nothing.
-        boolean moves = isUrgent && stopped == 0 && plan.workload().request().pods() > 0;
+        boolean moves = isUrgent && stopped == 0 && hasPods;
         return new PlannedLoss(moves ? List.of() : kept, stopped, isUrgent);
     }
 
@@ -90,9 +98,7 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
         return member == null
                 || member.lostSince().isPresent()
                 || plan.policy().spec().isEvictedFrom(member)
-                || !cache.permissions()
-                        .permissionFor(plan.policy(), current.workload())
-                        .allows(name)
+                || isRevoked(name, current, plan, cache)
                 || current.status().failedMembers().contains(name)
                 || current.status().clusters().stream()
                         .filter(report -> report.cluster().equals(name))
@@ -101,6 +107,24 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
                                         || report.pendingDeadline()
                                                 .filter(at -> !now.isBefore(at))
                                                 .isPresent());
+    }
+
+    /**
+     * A takeover by an author without permission is an edit, even after a part of it is committed.
+     */
+    private static boolean isRevoked(
+            ClusterName name, Placement current, Plan plan, ClusterCache cache) {
+        Predicate<PlacementPolicy> isDenied =
+                policy ->
+                        !cache.permissions().permissionFor(policy, current.workload()).allows(name);
+        return isDenied.test(plan.policy())
+                && cache.policyOf(current).filter(isDenied).isPresent()
+                && current.status()
+                        .hold()
+                        .map(PlacementHold::removal)
+                        .filter(held -> held.trigger() == PlacementHold.Trigger.PolicyEdit)
+                        .filter(held -> held.members().contains(name))
+                        .isEmpty();
     }
 
     private static boolean hasNewNeeds(Placement current, Workload workload) {

@@ -6,6 +6,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -70,7 +71,9 @@ public final class SchedulingLoop {
     private final InFlightPlacements inFlight = new InFlightPlacements(changes);
     private final SchedulingView view = new SchedulingView(cache, workloads, inFlight, changes);
     private final SkippedWorkloadReporter skipped = new SkippedWorkloadReporter(cache);
-    private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
+    private final FormerPolicies formerPolicies = new FormerPolicies(cache, workloads, inFlight);
+    private final WorkloadSelector selector =
+            new WorkloadSelector(cache, workloads, skipped, formerPolicies);
     private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
     private final ExpiringObjects expiring = new ExpiringObjects(cache);
     private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
@@ -104,7 +107,15 @@ public final class SchedulingLoop {
         this.workQueue = new WorkQueue(cache, workloads, inFlight, view, capacityBackoff);
         this.scheduler =
                 new BatchScheduler(
-                        decider, cache, workloads, inFlight, view, workQueue, skipped, isWhatIf);
+                        decider,
+                        cache,
+                        workloads,
+                        inFlight,
+                        view,
+                        workQueue,
+                        skipped,
+                        formerPolicies,
+                        isWhatIf);
     }
 
     /**
@@ -131,7 +142,7 @@ public final class SchedulingLoop {
         effects.addAll(selector.dueEffects(now));
         effects.addAll(quotaReporter.dueEffects(cache, now));
         effects.addAll(expiring.dueEffects(now));
-        effects.addAll(scheduler.formerPolicies().deleteUnused());
+        effects.addAll(formerPolicies.deleteUnused(now));
         Optional<Instant> wakeAt =
                 Stream.of(
                                 hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
@@ -141,6 +152,7 @@ public final class SchedulingLoop {
                                 selector.nextDeadline(),
                                 quotaReporter.nextDeadline(),
                                 expiring.nextDeadline(),
+                                formerPolicies.nextDeadline(),
                                 deadlines.nextDeadline(now))
                         .flatMap(Optional::stream)
                         .min(Instant::compareTo);
@@ -197,11 +209,13 @@ public final class SchedulingLoop {
                 workQueue.addAll(List.of(responded.placement()));
             }
             case SchedulingInput.WriteFailed failed -> {
-                // Retry only Placements. Any other key is an expired workload, whose deletion
+                // Any other key is an expired workload, whose deletion
                 // ExpiringObjects retries. The work queue would mistake that key for an orphaned
                 // Placement and delete the workload even if it was renewed.
                 if (failed.key().type().equals(ResourceType.PLACEMENTS)) {
                     retryWithBackoff(failed.key(), now);
+                } else if (failed.key().type().equals(FormerPolicy.TYPE)) {
+                    formerPolicies.onDeletionFailed(now);
                 }
             }
         }
@@ -211,7 +225,6 @@ public final class SchedulingLoop {
         cache.clear(listed.revision());
         workloads.clear();
         inFlight.clear();
-        scheduler.clear();
         selector.clear();
         expiring.clear();
         for (StoredObject object : listed.objects()) {
@@ -222,6 +235,7 @@ public final class SchedulingLoop {
         cache.placements().keySet().stream()
                 .filter(key -> !isScheduled.test(key.namespace()))
                 .forEach(workloads::tryLoad);
+        scheduler.clear();
         deadlines.reset();
         workQueue.reset();
     }
@@ -234,7 +248,7 @@ public final class SchedulingLoop {
         workloads.trackTemplate(event.object());
         expiring.track(key);
         deadlines.onEvent(event);
-        scheduler.formerPolicies().onEvent(event);
+        formerPolicies.onEvent(event);
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class WorkloadSelector {
     private final ClusterCache cache;
     private final WorkloadCache workloads;
+    private final FormerPolicies formerPolicies;
     private final SkippedWorkloadReporter skipped;
     private final UnselectedObjectReporter unselectedReporter = new UnselectedObjectReporter();
     private final PolicyStatusReporter policyReporter = new PolicyStatusReporter();
@@ -57,7 +58,12 @@ final class WorkloadSelector {
         }
     }
 
-    WorkloadSelector(ClusterCache cache, WorkloadCache workloads, SkippedWorkloadReporter skipped) {
+    WorkloadSelector(
+            ClusterCache cache,
+            WorkloadCache workloads,
+            SkippedWorkloadReporter skipped,
+            FormerPolicies formerPolicies) {
+        this.formerPolicies = formerPolicies;
         this.skipped = skipped;
         this.cache = cache;
         this.workloads = workloads;
@@ -102,7 +108,7 @@ final class WorkloadSelector {
             }
             Optional<PlacementPolicy> policy =
                     template.flatMap(object -> cache.policyFor(object.content()))
-                            .filter(found -> !found.isFormer() || outlivesPolicy(key));
+                            .filter(found -> !found.isFormer() || isInForce(found, key));
             policyReporter.recordMatch(
                     key, policy.filter(found -> !found.isFormer()).map(PlacementPolicy::key), now);
             if (template.isEmpty() || policy.isEmpty()) {
@@ -120,6 +126,11 @@ final class WorkloadSelector {
             }
         }
         return batch;
+    }
+
+    private boolean isInForce(PlacementPolicy former, ResourceKey key) {
+        return outlivesPolicy(key)
+                && formerPolicies.lastOf(key).equals(Optional.of(former.display()));
     }
 
     /** Returns the warnings and policy status updates that are due. */

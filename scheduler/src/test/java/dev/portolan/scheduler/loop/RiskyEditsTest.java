@@ -6,7 +6,9 @@ import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -16,10 +18,15 @@ import dev.portolan.model.placement.PlacementHold.Reason;
 import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.SchedulerProfile;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,7 +107,7 @@ class RiskyEditsTest {
     }
 
     @Test
-    void aRelabelledTemplateIgnoresLaterEditsOfItsLastPolicy() {
+    void aRelabelledTemplateFollowsLaterEditsOfItsLastPolicy() {
         Document byLabel =
                 all().document()
                         .edit(root ->
@@ -117,12 +124,101 @@ class RiskyEditsTest {
 
         harness.apply(deployment("web", 2, "10m"))
                 .apply(
-                        byLabel.edit(
-                                root -> root.withObject("/spec/replicas").put("mode", "Divide")))
+                        byLabel.edit(root ->
+                                root.withObject("/spec/clusterAffinity")
+                                        .putArray("exclude")
+                                        .add("ams")))
                 .apply(deployment("web", 3, "10m"));
-        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 3, "fra", 3, "lon", 3));
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 2, "fra", 3, "lon", 3));
+
+        harness.apply(byAnAuthorWithoutPermission(byLabel)).apply(deployment("web", 4, "10m"));
+        assertThat(harness.replicasByCluster(WEB)).doesNotContainValue(4);
+        assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).hasSize(1);
         harness.delete(deployment("web", 3, "10m"));
         assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeletedOrMistypedClusterPolicyStopsNothing(boolean isDeleted) {
+        Document policy =
+                all().document()
+                        .edit(root ->
+                                root.put("kind", "ClusterPlacementPolicy")
+                                        .withObject("/metadata")
+                                        .remove("namespace"));
+        harness.apply(policy).delete(all().document());
+
+        if (isDeleted) {
+            harness.delete(policy);
+        } else {
+            harness.apply(
+                    policy.edit(root ->
+                            root.withObject("/spec/resourceSelectors/0")
+                                    .put("kind", "Deploymnet")));
+        }
+        electAnotherLeader();
+
+        assertThat(web().spec().policy()).matches("ClusterPlacementPolicy all#[0-9a-f]{32}");
+        assertThat(harness.replicasByCluster(WEB)).isEqualTo(Map.of("ams", 2, "fra", 2, "lon", 2));
+        harness.apply(policy);
+        assertThat(harness.state().list(FormerPolicy.TYPE, Namespace.NONE)).isEmpty();
+    }
+
+    @Test
+    void aTakeoverByAnAuthorWithoutPermissionNeedsApproval() {
+        harness.apply(deployment("web", 20, "10m"))
+                .apply(
+                        byAnAuthorWithoutPermission(
+                                aPolicy("grab")
+                                        .withPriority(1)
+                                        .onClusters("fra")
+                                        .document()
+                                        .edit(root ->
+                                                root.withObject("/spec")
+                                                        .put("evictUnmatched", true))));
+        settle();
+        assertThat(web().isHeld(Reason.RemovalNeedsApproval)).isTrue();
+
+        harness.apply(deployment("web", 19, "10m"));
+        electAnotherLeader();
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys(MEMBERS);
+    }
+
+    @Test
+    void deselectedObjectsWithoutPodsReachTheMembersThatAWorkloadCanGrowTo() {
+        harness.delete(all().document())
+                .with(gold("par"), aCluster("rom"))
+                .apply(deployment("web", 3, "10m"));
+
+        assertThat(harness.replicasByCluster(WEB)).containsKey("par");
+        assertThat(harness.replicasByCluster("rules-configmap"))
+                .containsOnlyKeys("ams", "fra", "lon", "par");
+        assertThat(new DecisionReplayer(scheduler, harness::state).explain(web())).isPresent();
+    }
+
+    @Test
+    void anUnusedCopyOfAPolicyIsDeletedAfterAListAndAgainAfterAFailure() {
+        StoredObject copy =
+                harness.delete(all().document())
+                        .state()
+                        .list(FormerPolicy.TYPE, Namespace.NONE)
+                        .getFirst();
+        var deletion = new SchedulingEffect.Delete(copy.key(), copy.revision());
+        var loop = new SchedulingLoop(scheduler);
+        List<SchedulingInput> start =
+                List.of(
+                        new SchedulingInput.LeadershipChanged(Optional.of(new Term(1))),
+                        new SchedulingInput.Listed(harness.state().revision(), List.of(copy)));
+        assertThat(loop.step(start, harness.now()).effects()).contains(deletion);
+
+        SchedulingStep failed =
+                loop.step(
+                        List.of(new SchedulingInput.WriteFailed(copy.key(), "timeout")),
+                        harness.now());
+        assertThat(failed.effects()).isEmpty();
+        assertThat(loop.step(List.of(), harness.now().plusSeconds(10)).effects())
+                .contains(deletion);
     }
 
     @Test
@@ -352,8 +448,26 @@ class RiskyEditsTest {
         Placement.Spec before = harness.findPlacement("edge-proxy").orElseThrow().spec();
         assertThat(before.dependencies()).isNotEmpty();
 
+        harness.apply(
+                definition.edit(root ->
+                        root.withObject("/spec")
+                                .putArray("versions")
+                                .addObject()
+                                .put("name", "v2")
+                                .put("storage", true)
+                                .put("served", false)));
+        assertThat(harness.findPlacement("edge-proxy").orElseThrow().spec())
+                .as("after an update of the CRD that drops its version")
+                .isEqualTo(before);
+
         assertThat(harness.delete(interpreter).findPlacement("edge-proxy").orElseThrow().spec())
                 .isEqualTo(before);
+    }
+
+    private static Document byAnAuthorWithoutPermission(Document policy) {
+        return policy.edit(root ->
+                root.putObject("status")
+                        .set(PolicyAuthor.FIELD, Json.tree(new PolicyAuthor("edda", List.of()))));
     }
 
     private void holdElevenReplicas() {

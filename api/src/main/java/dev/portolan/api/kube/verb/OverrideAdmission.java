@@ -36,9 +36,6 @@ import java.util.stream.Stream;
  * It must run after authorization, because its errors describe other objects. Thread-safe.
  */
 final class OverrideAdmission {
-    private static final List<ResourceType> POLICY_TYPES =
-            List.of(ResourceType.PLACEMENT_POLICIES, ResourceType.CLUSTER_PLACEMENT_POLICIES);
-
     /** The fields of a policy that decide which copies its overrides produce. */
     private static final List<String> POLICY_INPUTS =
             List.of(
@@ -73,7 +70,7 @@ final class OverrideAdmission {
      */
     List<String> check(ResourceRequest request, Document object, Optional<Document> old) {
         ResourceType type = request.kind().type();
-        if (POLICY_TYPES.contains(type) || OverridePolicy.isType(type)) {
+        if (PlacementPolicy.isType(type) || OverridePolicy.isType(type)) {
             if (old.filter(before -> hasSameInputs(before, object)).isPresent()) {
                 return List.of();
             }
@@ -112,13 +109,16 @@ final class OverrideAdmission {
                         .toList(),
                 document.namespace(),
                 (kind, object) -> {
-                    if (placing.policy().selects(object)
+                    Placing applied = scope.appliedTo(object, placing);
+                    if (applied.retains()
+                            || placing.policy().selects(object)
                             || placing.overridesFor(object).hasRules()) {
                         OverridePolicies others = scope.overridePolicies(object.namespace());
                         trial.run(
                                 kind,
-                                new Subject(Optional.of(placing), others, object),
-                                before.map(_ -> new Subject(before, others, object)));
+                                new Subject(Optional.of(applied), others, object),
+                                before.map(last -> Optional.of(scope.appliedTo(object, last)))
+                                        .map(last -> new Subject(last, others, object)));
                     }
                 });
         return trial.warnings();
@@ -164,7 +164,7 @@ final class OverrideAdmission {
         List<Optional<Placing>> found =
                 scope.policies(object.namespace()).stream()
                         .filter(placing -> scope.propagates(placing.policy(), kind.type(), object))
-                        .map(Optional::of)
+                        .map(placing -> Optional.of(scope.appliedTo(object, placing)))
                         .toList();
         return found.isEmpty() ? List.of(Optional.empty()) : found;
     }
@@ -211,12 +211,19 @@ final class OverrideAdmission {
             placings.addAll(propagating(scope, request.kind(), template));
         }
         for (Document policy :
-                policies(objects, template.namespace())
+                PlacementPolicy.inReachOf(template.namespace(), objects::list)
                         .filter(stored -> !stored.at("spec", "overrides").isEmpty())
                         .toList()) {
             Optional<Placing> placing =
                     ObjectFields.tryRead(policy, Placing::read)
-                            .filter(found -> found.overridesFor(template).hasRules());
+                            .map(found -> scope.appliedTo(template, found))
+                            .filter(found -> found.overridesFor(template).hasRules())
+                            .filter(found ->
+                                    !found.policy().isFormer()
+                                            || scope.propagates(
+                                                    found.policy(),
+                                                    request.kind().type(),
+                                                    template));
             if (placing.isPresent() && request.isDryRun() && isFromKubeFed(policy)) {
                 placings.remove(placing);
             } else if (placing.isPresent()) {
@@ -237,15 +244,6 @@ final class OverrideAdmission {
                     old.map(before -> new Subject(placing, others, before)));
         }
         return trial.warnings();
-    }
-
-    /** Returns the policies that can select an object of a namespace. */
-    static Stream<Document> policies(AdmissionCheck.ObjectLister objects, Namespace namespace) {
-        return Stream.concat(
-                objects.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE).stream(),
-                namespace.isNone()
-                        ? Stream.empty()
-                        : objects.list(ResourceType.PLACEMENT_POLICIES, namespace).stream());
     }
 
     /**

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,19 +37,20 @@ final class OverrideScope {
     private final Map<Namespace, OverridePolicies> overridePolicies = new HashMap<>();
     private final Map<Namespace, SetMultimap<ResourceKey, String>> dependencies = new HashMap<>();
 
-    /** A placement policy and its author. */
-    record Placing(PlacementPolicy policy, Optional<PolicyAuthor> author) {
+    /** A placement policy, its author, and whether it places an object that it does not select. */
+    record Placing(PlacementPolicy policy, Optional<PolicyAuthor> author, boolean retains) {
         static Placing read(Document stored) {
             return new Placing(
                     Overrides.readPolicy(stored)
                             .orElseGet(() ->
                                     stored.decodeCached(
                                             PlacementPolicy.class, PlacementPolicy::read)),
-                    PolicyAuthor.of(stored));
+                    PolicyAuthor.of(stored),
+                    /* retains= */ false);
         }
 
         Overrides overridesFor(Document object) {
-            return (policy.selects(object)
+            return (retains || selects(policy, object)
                             ? Overrides.forPlaced(policy, object)
                             : Overrides.forDependency(policy, object))
                     .writtenBy(author);
@@ -72,7 +74,7 @@ final class OverrideScope {
         return policies.computeIfAbsent(
                 namespace,
                 _ ->
-                        readable(OverrideAdmission.policies(objects, namespace), Placing::read)
+                        readable(PlacementPolicy.inReachOf(namespace, objects::list), Placing::read)
                                 .stream()
                                 .sorted(
                                         Comparator.comparing(
@@ -126,6 +128,7 @@ final class OverrideScope {
     /** Returns true if the policy places the object, or an object that depends on it. */
     boolean propagates(PlacementPolicy policy, ResourceType type, Document object) {
         return places(policy, object)
+                || retains(policy, object)
                 || dependencyPolicies(object.namespace())
                         .containsEntry(
                                 new ResourceKey(type, object.namespace(), object.name()),
@@ -134,13 +137,45 @@ final class OverrideScope {
 
     /** Returns true if the policy selects the object, and no other one takes precedence. */
     private boolean places(PlacementPolicy policy, Document object) {
-        return policy.selects(object)
+        return selects(policy, object)
                 && policies(object.namespace()).stream()
                         .map(Placing::policy)
                         .noneMatch(other ->
                                 !other.display().equals(policy.display())
                                         && PlacementPolicy.PRECEDENCE.compare(other, policy) < 0
-                                        && other.selects(object));
+                                        && selects(other, object));
+    }
+
+    private static boolean selects(PlacementPolicy policy, Document object) {
+        return !policy.isFormer() && policy.selects(object);
+    }
+
+    Placing appliedTo(Document object, Placing placing) {
+        return new Placing(placing.policy(), placing.author(), retains(placing.policy(), object));
+    }
+
+    /** Returns true if the object is deselected, and stays under the policy's rules. */
+    private boolean retains(PlacementPolicy policy, Document object) {
+        ResourceKey key =
+                Placement.key(
+                        new WorkloadRef(
+                                object.apiVersion(),
+                                object.kind(),
+                                object.namespace(),
+                                object.name()));
+        return !selects(policy, object)
+                && objects.find(key.type(), key.namespace(), key.name())
+                        .flatMap(placement ->
+                                PlacementPolicy.keyOf(placement.text("spec", "policy")))
+                        .filter(named ->
+                                policy.isFormer()
+                                        ? named.equals(policy.key())
+                                        : policy.stillBinds(object, named))
+                        .isPresent()
+                && policies(object.namespace()).stream()
+                        .map(Placing::policy)
+                        .noneMatch(other ->
+                                !other.key().equals(policy.key()) && selects(other, object));
     }
 
     /** Returns, for each dependency, the policies of the placed objects that need it. */

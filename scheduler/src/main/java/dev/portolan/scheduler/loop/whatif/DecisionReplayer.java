@@ -21,7 +21,6 @@ import dev.portolan.scheduler.loop.cache.GangScheduling;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Instant;
@@ -157,13 +156,12 @@ public final class DecisionReplayer implements PlacementExplainer {
 
     private static Map<ResourceKey, SelectedWorkload> selectAll(
             List<Placement> placements, ClusterCache cache, WorkloadCache workloads) {
-        PolicyMatcher matcher = cache.matcher();
         Map<ResourceKey, SelectedWorkload> selected = new LinkedHashMap<>();
         for (Placement placement : placements) {
             ResourceKey key = placement.key();
             workloads.tryLoad(key);
             Optional<StoredObject> template = workloads.template(key);
-            var policy = template.map(StoredObject::content).flatMap(matcher::match);
+            var policy = template.map(StoredObject::content).flatMap(cache::policyFor);
             if (template.isPresent() && policy.isPresent()) {
                 workloads
                         .get(key)

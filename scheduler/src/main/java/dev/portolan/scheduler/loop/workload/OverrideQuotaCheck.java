@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.QuotaGrowth;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.Overrides;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -63,12 +65,7 @@ final class OverrideQuotaCheck {
             return;
         }
         boolean isPolicy = type.equals(ResourceType.PLACEMENT_POLICIES);
-        List<Document> stored =
-                Stream.concat(
-                                list(ResourceType.PLACEMENT_POLICIES, namespace).stream(),
-                                list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE)
-                                        .stream())
-                        .toList();
+        List<Document> stored = PlacementPolicy.inReachOf(namespace, this::list).toList();
         List<Document> placements = list(ResourceType.PLACEMENTS, namespace);
         Optional<OverridePolicy> overriding =
                 OverridePolicy.isType(type) ? OverridePolicy.tryRead(written) : Optional.empty();
@@ -124,7 +121,8 @@ final class OverrideQuotaCheck {
 
     private static boolean isAffectedBy(Document policy, Placement placement, Document template) {
         PlacementPolicy decoded = decode(policy);
-        return placement.spec().policy().equals(decoded.display()) || decoded.selects(template);
+        return placement.policyKey().map(FormerPolicy::originOf).equals(Optional.of(decoded.key()))
+                || decoded.selects(template);
     }
 
     private boolean hasOtherRules(OverridePolicies before, Document template) {
@@ -172,9 +170,8 @@ final class OverrideQuotaCheck {
         var reader =
                 new WorkloadReader(
                         _ -> List.of(), _ -> Optional.empty(), List::of, this::customKind);
-        return policies.stream()
-                .filter(policy -> policy.selects(template))
-                .findFirst()
+        return first(policy -> !policy.isFormer() && policy.selects(template))
+                .or(() -> placement.policyKey().flatMap(named -> lastPolicy(named, template)))
                 .filter(policy ->
                         isOverridden
                                 || overridePolicies
@@ -187,6 +184,15 @@ final class OverrideQuotaCheck {
                                 reader.read(template),
                                 policy,
                                 overridePolicies.forPlaced(policy, template)));
+    }
+
+    private Optional<PlacementPolicy> lastPolicy(ResourceKey named, Document template) {
+        return first(policy -> policy.stillBinds(template, named))
+                .or(() -> first(policy -> policy.isFormer() && policy.key().equals(named)));
+    }
+
+    private Optional<PlacementPolicy> first(Predicate<PlacementPolicy> test) {
+        return policies.stream().filter(test).findFirst();
     }
 
     private Optional<ResourceVector> requestOn(ClusterName cluster, OverrideEvaluator evaluator) {

@@ -84,6 +84,33 @@ final class OverrideQuotaCheckTest {
     }
 
     @Test
+    void theOverridesOfADeselectedWorkloadCount() {
+        PolicyFixture labelled = aPolicy("p").selectingLabelled("apps/v1", "Deployment", "a", "b");
+        assertThatThrownBy(() -> check(labelled.withOverride(cpuOverride("lon", "4"))))
+                .hasMessageContaining("ask for 10");
+
+        try (var deselected = new InMemoryStore()) {
+            new SchedulingLoopHarness(Scheduler.standard())
+                    .with(aCluster("fra"), aCluster("lon"))
+                    .with(aPolicy("p").withOverride(cpuOverride("lon", "3")))
+                    .apply(quota("8"), WEB)
+                    .with(aPolicy("p").selecting("v1", "Secret"))
+                    .state()
+                    .listAll()
+                    .forEach(object ->
+                            deselected.write(Write.create(object.key(), object.content())));
+
+            assertThatThrownBy(() ->
+                            new WorkloadAdmissionCheck(deselected)
+                                    .check(
+                                            ResourceType.DEPLOYMENTS,
+                                            deployment("web", 2, "2"),
+                                            Optional.of(WEB)))
+                    .hasMessageContaining("ask for 10");
+        }
+    }
+
+    @Test
     void aTemplateCannotSwitchToAPolicyWithLargerPods() {
         Document relabelled =
                 WEB.edit(root -> root.withObject("/metadata/labels").put("size", "large"));
