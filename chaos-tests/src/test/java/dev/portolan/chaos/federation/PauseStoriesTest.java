@@ -271,9 +271,28 @@ final class PauseStoriesTest {
                 WATCH);
         StoredObject current = alpha.get(SLICE).orElseThrow();
 
-        federation.play(new Restore(0), new Wait(60));
+        federation.play(new Restore(0), new Wait(60), new Act.Resume(), WATCH);
 
+        assertThat(federation.leader().control().isPaused()).isFalse();
         assertThat(alpha.get(SLICE)).contains(current);
+    }
+
+    @Test
+    void aRestoredDeletionSparesALaterProtection() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new Outage("alpha", Fault.CUT_FROM_CONTROL, 5),
+                new Delete(Manifests.PROTECTED),
+                new BackUp());
+        assertThat(federation.operator.get(Manifests.PROTECTED)).isPresent();
+        federation.play(WATCH, new Apply("orders"), WATCH);
+        String uid = volumeGroup(alpha).content().uid();
+
+        federation.play(new Restore(0), WATCH, new Apply("orders"), new Act.Resume(), WATCH);
+
+        assertThat(volumeGroup(alpha).content().uid()).isEqualTo(uid);
+        assertThat(protection().phase()).as(protection().reason()).isEqualTo("Protected");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.LeaseTerms;
@@ -92,7 +93,12 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                 .ifPresent(stored -> {
                     ProtectedApplication application = ProtectedApplication.read(stored.content());
                     Status status = statusOf(application, primaries, obstacles);
-                    if (!status.equals(application.status())) {
+                    if (ObjectFields.isTerminating(stored.content())
+                            && !status.epoch().equals(application.status().epoch())) {
+                        // The members serve a later application of this name, which the deletion
+                        // must spare.
+                        ports.store().write(Write.delete(key, stored.revision()));
+                    } else if (!status.equals(application.status())) {
                         ports.update(stored, root -> root.set("status", Json.tree(status)));
                     }
                 });

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Derives the initial state of a new control cluster from a backup. Clients and member clusters may
@@ -80,13 +83,10 @@ public final class RestoredState {
         long revisionJump =
                 Math.clamp(age.dividedBy(AGE_PER_JUMP) + 1, 1, MAX_JUMPS) * COUNTER_JUMP;
         Revision newRevision = advance(backup.revision(), revisionJump);
-        Set<ResourceKey> volumeLeases =
-                backup.grants().values().stream()
-                        .map(grant -> VolumeGroup.leaseKey(grant.group()))
-                        .collect(Collectors.toSet());
+        Set<ResourceKey> outdated = outdatedIn(backup);
         List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>(backup.size());
         for (StoredObject object : pausedObjects(backup).values()) {
-            if (!volumeLeases.contains(object.key())) {
+            if (!outdated.contains(object.key())) {
                 objects.add(Map.entry(object.key(), advance(object, revisionJump)));
             }
         }
@@ -170,14 +170,32 @@ public final class RestoredState {
         List<WatchEvent> events = new ArrayList<>(transition.events());
         for (Grant grant : transition.next().grants().values()) {
             next = next.with(grant.restored());
-            Optional<StoredObject> lease = next.get(VolumeGroup.leaseKey(grant.group()));
-            if (lease.isPresent()) {
-                FederationState.Change removal = next.remove(lease.get());
-                next = removal.next();
-                events.add(removal.event());
-            }
+        }
+        for (ResourceKey key : outdatedIn(next)) {
+            FederationState.Change removal = next.remove(next.get(key).orElseThrow());
+            next = removal.next();
+            events.add(removal.event());
         }
         return new StateTransition(next, transition.result(), events);
+    }
+
+    /**
+     * Returns the records that a stale state must not act on: the volumes' leases, and the Removals
+     * of imports. Those name no UID, and the service may have been exported again.
+     */
+    private static SortedSet<ResourceKey> outdatedIn(FederationState state) {
+        Stream<StoredObject> leases =
+                state.grants().values().stream()
+                        .flatMap(grant -> state.get(VolumeGroup.leaseKey(grant.group())).stream());
+        Stream<StoredObject> removals =
+                state.list(ResourceType.REMOVALS, Namespace.NONE).stream()
+                        .filter(removal ->
+                                removal.content()
+                                        .text("spec", "template", "resource")
+                                        .equals(ResourceType.SERVICE_IMPORTS.toString()));
+        return Stream.concat(leases, removals)
+                .map(StoredObject::key)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static boolean marksStale(WatchEvent event) {
