@@ -28,8 +28,7 @@ enum PlantedBug {
             "apply/ApplyPlanner",
             "ClaimRetention.forbidsDelete(key, copy, context)",
             "false"),
-    A_STOP_IS_A_SCALE_DOWN(
-            "propagation", "apply/ClaimRetention", "retaining(body, \"whenScaled\")", "body"),
+    A_ROLLBACK_IS_A_SCALE_DOWN("propagation", "apply/WhenScaledRule", "&& !mayRollBack(live)", ""),
     A_MOVE_STOPS_FIRST("propagation", "apply/WorkloadMoveRule", "current <= share ||", "true ||"),
     A_RESTORE_DOES_NOT_PAUSE(
             "control/store", "state/RestoredState", "pausedObjects(backup)", "backup.objects()"),

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.File;
 import java.io.IOException;
@@ -24,10 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 
 /**
  * Shows that random stories find faults. Each runs in a second copy of the daemon's classes, one of
- * which has a {@link PlantedBug}.
+ * which has a {@link PlantedBug}. {@code -Dportolan.bugs=NAME,NAME} chooses some.
  */
 final class PlantedBugsTest {
     private static final int MAX_SEEDS = 500;
@@ -42,8 +44,14 @@ final class PlantedBugsTest {
         assertThat(bug.writeTo(classes)).isNotEmptyFile();
     }
 
+    static Stream<PlantedBug> bugs() {
+        return Optional.ofNullable(System.getProperty("portolan.bugs"))
+                .map(names -> Splitter.on(',').splitToStream(names).map(PlantedBug::valueOf))
+                .orElse(Stream.of(PlantedBug.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("bugs")
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void isCaught(PlantedBug bug) throws IOException, ReflectiveOperationException {
