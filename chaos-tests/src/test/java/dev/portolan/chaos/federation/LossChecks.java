@@ -74,6 +74,10 @@ final class LossChecks {
             agents.recordStatus(ProtectedApplication.read(object).status());
         } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             checkStrays(MemberCluster.read(object));
+        } else if (key.type().equals(ResourceType.RECOVERY_OPERATIONS)
+                && object.text("spec", "type").equals("Restore")
+                && object.text("status", "phase").equals("Succeeded")) {
+            agents.recordSuccessOfRestore();
         } else if (Manifests.WORKLOAD_TYPES.contains(key.type())
                 && change.previous()
                         .filter(old ->

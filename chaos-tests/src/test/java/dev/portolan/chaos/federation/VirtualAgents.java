@@ -129,4 +129,8 @@ final class VirtualAgents {
     void recordStatus(ProtectedApplication.Status status) {
         groups.values().forEach(group -> group.ledger.recordStatus(status));
     }
+
+    void recordSuccessOfRestore() {
+        groups.values().forEach(group -> group.ledger.recordSuccessOfRestore());
+    }
 }

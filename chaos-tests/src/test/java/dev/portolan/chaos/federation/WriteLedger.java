@@ -6,6 +6,7 @@ import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,12 @@ final class WriteLedger {
     private final Set<ClusterName> failoverTargets = new HashSet<>();
 
     private List<Integer> acknowledged = new ArrayList<>();
+
+    /**
+     * The writes before a restore that has not succeeded yet. A failover may still return to them.
+     */
+    private List<Integer> beforeRestore = List.of();
+
     private Optional<ClusterName> writer = Optional.empty();
     private long writerEpoch;
     private int emptyStarts;
@@ -37,6 +44,10 @@ final class WriteLedger {
      */
     void recordLostVolume() {
         hasLostVolume = true;
+    }
+
+    void recordSuccessOfRestore() {
+        beforeRestore = List.of();
     }
 
     private boolean mayLoseWrites(RecoveryOperation.Type type) {
@@ -85,7 +96,8 @@ final class WriteLedger {
             return; // A stale member may promote itself, but must not write.
         }
         int lost = acknowledged.size() - content.size();
-        if (lost < 0 || !acknowledged.subList(0, content.size()).equals(content)) {
+        if (!startsWith(acknowledged, content)
+                && !(failoverTargets.contains(member) && startsWith(beforeRestore, content))) {
             throw new Violation(
                     Violation.Invariant.DATA_STAYS, member + " starts from a diverged volume");
         }
@@ -95,9 +107,16 @@ final class WriteLedger {
                     "%s starts without %d of %d writes, and no failover accounts for that"
                             .formatted(member, lost, acknowledged.size()));
         }
+        if (lost > 0 && writer.equals(Optional.of(member))) {
+            beforeRestore = acknowledged;
+        }
         acknowledged = new ArrayList<>(content);
         writer = Optional.of(member);
         writerEpoch = epoch;
         failoverTargets.remove(member);
+    }
+
+    private static boolean startsWith(List<Integer> writes, List<Integer> prefix) {
+        return Collections.indexOfSubList(writes, prefix) == 0;
     }
 }
