@@ -228,7 +228,7 @@ final class Convergence {
                         .filter(policy -> policy.text("spec", "replicas", "mode").equals("Divide"))
                         .isPresent();
         int wanted = Manifests.replicasOf(template) * (isDivided ? 1 : Manifests.MEMBERS.size());
-        long running = LossChecks.runningPods(federation.members, template.name());
+        long running = LossChecks.runningPods(managingMembers(template.name()), template.name());
         int reported = template.at("status", "readyReplicas").asInt();
         if (running != wanted || reported != running) {
             problems.add(
@@ -241,7 +241,7 @@ final class Convergence {
         ProtectedApplication.Status status = ProtectedApplication.read(application).status();
         List<ClusterName> writers = federation.agents.writers();
         List<ClusterName> hosts =
-                federation.members.stream()
+                managingMembers(application.name()).stream()
                         .filter(member ->
                                 LossChecks.runningPods(List.of(member), application.name()) > 0)
                         .map(member -> member.name)
@@ -271,5 +271,16 @@ final class Convergence {
                                 + operation.content().text("status", "message"));
             }
         }
+    }
+
+    /**
+     * Leaves out the members whose copy the operator has released, as with {@code unjoin --orphan}.
+     */
+    private List<VirtualMember> managingMembers(String application) {
+        return federation.members.stream()
+                .filter(member ->
+                        member.get(Manifests.workload(application)).stream()
+                                .allMatch(Commands::isManaged))
+                .toList();
     }
 }

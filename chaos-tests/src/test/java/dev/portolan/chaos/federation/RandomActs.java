@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -93,7 +94,21 @@ final class RandomActs {
         if (federation.leader().control().isPaused() && random.nextInt(3) == 0) {
             return random.nextInt(3) == 0 ? new Act.TakeOver() : new Act.Resume();
         }
+        // An impatient operator fails over while the primary may still hold its lease.
+        if (primary().filter(name -> !federation.member(name).isHealthy()).isPresent()
+                && random.nextInt(4) == 0) {
+            return new Act.Recover(RecoveryOperation.Type.Failover, pick(Manifests.MEMBERS));
+        }
         return pick(choices).get();
+    }
+
+    private Optional<String> primary() {
+        return federation
+                .leader()
+                .state()
+                .get(Manifests.PROTECTED)
+                .flatMap(application -> application.content().optionalText("status", "primary"))
+                .filter(Manifests.MEMBERS::contains);
     }
 
     private List<Supplier<Act>> optionalActs() {
