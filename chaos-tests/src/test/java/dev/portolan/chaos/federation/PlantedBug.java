@@ -23,7 +23,7 @@ enum PlantedBug {
             ""),
     A_CAUSE_ENDS_WHILE_ITS_MEMBER_IS_DOWN(
             "propagation", "copies/RemovalReconciler", "member.wasEverReady()", "false"),
-    A_MOVE_DELETES_CLAIMS(
+    A_MOVED_STATEFUL_SET_IS_DELETED(
             "propagation",
             "apply/ApplyPlanner",
             "ClaimRetention.forbidsDelete(key, copy, context)",

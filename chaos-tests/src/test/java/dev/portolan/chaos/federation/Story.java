@@ -1,5 +1,7 @@
 package dev.portolan.chaos.federation;
 
+import com.google.common.collect.Streams;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +31,11 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
                                     new Act.Apply("queue"),
                                     new Act.Wait(125),
                                     new Act.BackUp());
-                    return Stream.concat(
-                            Stream.concat(random.opening(), opening.stream()),
+                    return Streams.concat(
+                            random.opening(),
+                            opening.stream(),
+                            // In a third of the stories, the first backup lacks some volumes.
+                            Stream.of(Act.scale("queue", 6)).filter(_ -> seed % 3 == 0),
                             IntStream.range(0, 2 * RANDOM_ACTS)
                                     .mapToObj(index ->
                                             index % 2 == 0 ? random.next() : random.nextWait()));
