@@ -232,6 +232,7 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                 for (; visited < placements.size() && !isExhausted(); visited++) {
                     after.cost += PLACEMENT_COST;
                     ObjectFields.tryRead(placements.get(visited), Placement::read)
+                            .filter(placement -> placement.spec().workload() != null)
                             .ifPresent(this::visit);
                 }
             } catch (ExpressionCostException e) {
