@@ -35,6 +35,9 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
             "a move on mirrored or shared storage scales %s to zero, so whenScaled: Delete would"
                     + " delete its claims; use Retain";
 
+    private static final String GROUP_STAYS =
+            "the group %s cannot be removed or renamed; delete the ProtectedApplication, and"
+                    + " apply it again";
     private static final String PAUSED =
             "a protected workload cannot be scaled to or from 0 until you run `portolan resume`";
 
@@ -143,7 +146,23 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                             found -> found.application().status().primary().isEmpty(),
                             "spec." + engineField(input.object()).orElseThrow());
         }
-        return causes.findFirst().map(Review::denied).orElse(Review.ALLOWED);
+        return Stream.concat(causes, abandonedGroups(input))
+                .findFirst()
+                .map(Review::denied)
+                .orElse(Review.ALLOWED);
+    }
+
+    /** A group that left the spec would go on fencing its claims, and follow no failover. */
+    private static Stream<StatusCause> abandonedGroups(Input input) {
+        return input
+                .oldObject()
+                .filter(_ -> input.hasType(ResourceType.PROTECTED_APPLICATIONS))
+                .stream()
+                .flatMap(ProtectedWorkloadCheck::read)
+                .flatMap(old -> old.spec().groups().stream().map(old::groupName))
+                .filter(group -> read(input.object()).anyMatch(next -> !next.declares(group)))
+                .map(group ->
+                        StatusCause.forbidden("spec.groups", GROUP_STAYS.formatted(group.group())));
     }
 
     private static Optional<StatusCause> reviewWorkload(

@@ -296,6 +296,36 @@ final class PauseStoriesTest {
     }
 
     @Test
+    void neitherAnEditNorARestoreAbandonsAGroup() {
+        var addGroup =
+                new Edit(
+                        Manifests.PROTECTED,
+                        "/spec/groups",
+                        """
+                        [{"name": "data"}, {"name": "logs"}]
+                        """);
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new BackUp(),
+                new Edit(Manifests.PROTECTED, "/spec/groups/0/name", "\"daat\""));
+        assertThat(
+                        federation
+                                .operator
+                                .get(Manifests.PROTECTED)
+                                .orElseThrow()
+                                .at("spec", "groups")
+                                .findValuesAsText("name"))
+                .containsExactly("data");
+
+        federation.play(addGroup, WATCH, new Restore(0), new Act.Resume());
+        assertThat(federation.leader().control().isStale()).isTrue();
+
+        federation.play(addGroup, new Act.Resume());
+        assertThat(federation.leader().control().isPaused()).isFalse();
+    }
+
+    @Test
     void aSecondaryGetsItsSignatureBack() {
         federation.play(new Apply("orders"), WATCH);
         String signature = volumeGroup(gamma).content().text("spec", "signature");

@@ -6,12 +6,14 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +29,9 @@ import java.util.Set;
 final class PlacementChecks {
     /** The time that a deletion or a scale-down takes to reach a healthy member. */
     private static final Duration PROPAGATION_TIME = Duration.ofSeconds(5);
+
+    /** The time after which a pod without a node gives up its place. */
+    private static final Duration PENDING_TIME = Duration.ofMinutes(5);
 
     private final VirtualFederation federation;
     private final Set<String> fullyPreemptible = new HashSet<>();
@@ -75,7 +80,8 @@ final class PlacementChecks {
         if (current.spec().replicas() > 0
                 && replicas(current) == 0
                 && !fullyPreemptible.contains(current.spec().workload().name())
-                && previous.filter(old -> replicas(old) > 0).isPresent()) {
+                && previous.filter(old -> replicas(old) > 0).isPresent()
+                && !fitsOnNoNode(current.spec().workload().name())) {
             report(current.key() + " lost its last copy: " + current.status().reason());
         }
         for (ClusterReplicas share : current.spec().clusters()) {
@@ -119,6 +125,19 @@ final class PlacementChecks {
                                         || Manifests.replicasOf(version.content()) == 0)) {
             report("the last ready pod of " + key + " was stopped in " + member.name);
         }
+    }
+
+    /** Returns true if no pod of a workload has a node, and one has waited too long for it. */
+    private boolean fitsOnNoNode(String workload) {
+        List<Document> pods =
+                federation.members.stream()
+                        .flatMap(member -> member.list(ResourceType.PODS).stream())
+                        .map(StoredObject::content)
+                        .filter(pod -> pod.text("metadata", "labels", "app").equals(workload))
+                        .toList();
+        Instant limit = federation.clock.instant().minus(PENDING_TIME);
+        return pods.stream().noneMatch(pod -> pod.has("spec", "nodeName"))
+                && pods.stream().anyMatch(pod -> !pod.createdAt().orElseThrow().isAfter(limit));
     }
 
     private static boolean keepsAReadyPod(StoredObject copy) {

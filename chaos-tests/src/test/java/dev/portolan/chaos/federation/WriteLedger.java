@@ -1,6 +1,7 @@
 package dev.portolan.chaos.federation;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -20,6 +21,7 @@ final class WriteLedger {
     /** The targets of the failovers that a status has reported, until their promotion. */
     private final Set<ClusterName> failoverTargets = new HashSet<>();
 
+    private final Set<Epoch> reportedEpochs = new HashSet<>();
     private List<Integer> acknowledged = new ArrayList<>();
 
     /**
@@ -56,10 +58,14 @@ final class WriteLedger {
                         && (hasLostVolume || intent.hasRequestedRestore()));
     }
 
+    /** A recovery names the epoch of one group, and the others may be ahead of it. */
+    private boolean isNew(Recovery recovery) {
+        return reportedEpochs.add(recovery.epoch()) || recovery.epoch().value() > writerEpoch;
+    }
+
     void recordStatus(ProtectedApplication.Status status) {
         status.recovery()
-                .filter(recovery ->
-                        mayLoseWrites(recovery.type()) && recovery.epoch().value() > writerEpoch)
+                .filter(recovery -> mayLoseWrites(recovery.type()) && isNew(recovery))
                 .map(Recovery::to)
                 .ifPresent(failoverTargets::add);
     }

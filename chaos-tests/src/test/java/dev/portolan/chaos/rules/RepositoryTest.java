@@ -118,7 +118,7 @@ class RepositoryTest {
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
                 .as(
                         "scripts/nightly enables TarballIT, and has steps for GatewayIT and"
-                            + " LabAgreementIT; ResumeTest has a disabled sample")
+                                + " LabAgreementIT; ResumeTest has a disabled sample")
                 .containsExactlyInAnyOrder(
                         "TarballIT", "GatewayIT", "LabAgreementIT", "ResumeTest");
 

@@ -242,6 +242,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         return namespace + "/" + name;
     }
 
+    /** Returns true for a group of the spec, and for its instances for further pods. */
+    public boolean declares(GroupName name) {
+        return spec.groups().stream()
+                .anyMatch(group -> (name.group() + ".").startsWith(group.name() + "."));
+    }
+
     public WorkloadRef workloadRef() {
         Target target = spec.workload();
         return new WorkloadRef(target.apiVersion(), target.kind(), namespace, target.name());

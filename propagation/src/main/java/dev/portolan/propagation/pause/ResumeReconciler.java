@@ -261,6 +261,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
             newest.group().spec().sendTo().forEach(replica -> missing.add(replica.member()));
             if (newest.isOfPrimary()) {
                 application
+                        .filter(found -> found.declares(newest.name()))
                         .map(found -> objectionOf(newest, found, snapshot))
                         .orElse(Optional.of(Reason.UnknownApplication))
                         .ifPresent(reason -> objections.put(newest.member(), reason));
