@@ -183,6 +183,20 @@ final class ScriptedStoriesTest {
                 new Act.ChangeLeader(5));
     }
 
+    @Test
+    void aMoveThatTurnsBackLeavesNoGap() {
+        play(
+                new Apply("web"),
+                SETTLE,
+                new Edit(
+                        Manifests.policy("web"),
+                        "/spec/clusterAffinity",
+                        "{\"exclude\": [\"beta\"]}"),
+                new Wait(1),
+                new Apply("web"),
+                WATCH);
+    }
+
     private void play(Act... acts) {
         assertThat(Story.of(1, directory, List.of(acts)).violation()).isEmpty();
     }

@@ -1,7 +1,6 @@
 package dev.portolan.chaos.federation;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -21,7 +20,7 @@ final class WriteLedger {
     /** The targets of the failovers that a status has reported, until their promotion. */
     private final Set<ClusterName> failoverTargets = new HashSet<>();
 
-    private final Set<Epoch> reportedEpochs = new HashSet<>();
+    private final Set<List<Object>> reported = new HashSet<>();
     private List<Integer> acknowledged = new ArrayList<>();
 
     /**
@@ -60,7 +59,8 @@ final class WriteLedger {
 
     /** A recovery names the epoch of one group, and the others may be ahead of it. */
     private boolean isNew(Recovery recovery) {
-        return reportedEpochs.add(recovery.epoch()) || recovery.epoch().value() > writerEpoch;
+        return reported.add(List.of(recovery.startTime(), recovery.epoch()))
+                || recovery.epoch().value() > writerEpoch;
     }
 
     void recordStatus(ProtectedApplication.Status status) {

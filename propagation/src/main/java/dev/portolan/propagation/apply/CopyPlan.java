@@ -198,7 +198,7 @@ public record CopyPlan(
         }
 
         /** Returns true if the write takes replicas from the copy. */
-        boolean scalesDown() {
+        public boolean scalesDown() {
             return verb == Verb.APPLY
                     && cached.filter(live -> replicasIn(body).asInt(1) < replicasIn(live).asInt(1))
                             .isPresent();
@@ -210,7 +210,7 @@ public record CopyPlan(
         }
 
         /** Returns the replica count in a version of the object, or a missing node. */
-        JsonNode replicasIn(Document object) {
+        public JsonNode replicasIn(Document object) {
             return object.at(replicasPath.toArray(String[]::new));
         }
 

@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
@@ -17,6 +18,7 @@ import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
 import dev.portolan.propagation.apply.CopyWriter;
+import dev.portolan.propagation.apply.MemberReplicaCounts;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -25,6 +27,7 @@ import dev.portolan.propagation.observe.ViewChange;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +51,8 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     /** The snapshot that all members have been given. Guarded by this. */
     private FederationSnapshot snapshot = FederationSnapshot.EMPTY;
 
-    private record Member(MemberCopies copies, ApplyStateMachine stateMachine) {}
+    private record Member(
+            MemberCopies copies, ApplyStateMachine stateMachine, UnseenReductions reductions) {}
 
     /**
      * @param connections subscribes to the members whose new connection takes writes
@@ -119,15 +123,16 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
             member =
                     new Member(
                             copies,
-                            new ApplyStateMachine(
-                                    leader.federation(), leader.options(), admission));
+                            new ApplyStateMachine(leader.federation(), leader.options(), admission),
+                            new UnseenReductions());
             members.put(name, member);
         }
         member.copies().onViewChanged(change);
         if (change.isRemoval()) {
             members.remove(name);
         }
-        for (ResourceKey workload : change.replicaCounts()) {
+        Set<ResourceKey> shown = member.reductions().removeShownBy(change.after());
+        for (ResourceKey workload : Sets.union(change.replicaCounts(), shown)) {
             var counts = leader.views().replicaCounts().getOrDefault(workload, Map.of());
             for (ClusterName other : holdersAndTargets(workload)) {
                 if (!other.equals(name) && members.containsKey(other)) {
@@ -167,6 +172,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 if (!member.copies().tryWrite(attempt, step.plan().deletes())) {
                     return ReconcileResult.DONE;
                 }
+                member.reductions().record(key.object(), step.plan(), attempt.view());
                 ApplyStateMachine.Result result =
                         step.plan().action() instanceof CopyPlan.Delete delete
                                 ? writer.delete(delete, context)
@@ -175,6 +181,9 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                                         step.plan().apply().orElseThrow(),
                                         context,
                                         member.copies());
+                if (result instanceof ApplyStateMachine.Failed) {
+                    member.reductions().forget(key.object());
+                }
                 events.onWritten(key, result);
                 state = stateMachine.record(state, result, leader.clock().instant());
             }
@@ -233,10 +242,24 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 attempt.snapshot().intents(),
                 view.derivedObjects().orElseThrow(),
                 view.managedObjects(),
-                leader.views().replicaCounts(),
+                replicaCountsFor(attempt.key()),
                 view.facts(),
                 member.adoption(),
                 attempt.snapshot().controls());
+    }
+
+    private Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCountsFor(
+            ResourceKey key) {
+        var observed = leader.views().replicaCounts();
+        Map<ClusterName, MemberReplicaCounts> counts = observed.getOrDefault(key, Map.of());
+        var corrected = new HashMap<>(counts);
+        corrected.replaceAll((name, own) -> {
+            Member member = members.get(name);
+            return member == null ? own : member.reductions().applyTo(key, own);
+        });
+        return corrected.equals(counts)
+                ? observed
+                : PersistentMap.copyOf(observed).with(key, corrected);
     }
 
     private ApplyStateMachine.Result apply(
