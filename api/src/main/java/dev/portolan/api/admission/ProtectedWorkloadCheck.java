@@ -35,9 +35,6 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
             "a move on mirrored or shared storage scales %s to zero, so whenScaled: Delete would"
                     + " delete its claims; use Retain";
 
-    private static final String GROUP_STAYS =
-            "the group %s cannot be removed or renamed; delete the ProtectedApplication, and"
-                    + " apply it again";
     private static final String PAUSED =
             "a protected workload cannot be scaled to or from 0 until you run `portolan resume`";
 
@@ -162,7 +159,10 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                 .flatMap(old -> old.spec().groups().stream().map(old::groupName))
                 .filter(group -> read(input.object()).anyMatch(next -> !next.declares(group)))
                 .map(group ->
-                        StatusCause.forbidden("spec.groups", GROUP_STAYS.formatted(group.group())));
+                        StatusCause.forbidden(
+                                "spec.groups",
+                                "the group %s cannot be removed or renamed; delete the ProtectedApplication, and apply it again"
+                                        .formatted(group.group())));
     }
 
     private static Optional<StatusCause> reviewWorkload(

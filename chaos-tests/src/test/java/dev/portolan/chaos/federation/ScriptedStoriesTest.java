@@ -185,16 +185,21 @@ final class ScriptedStoriesTest {
 
     @Test
     void aMoveThatTurnsBackLeavesNoGap() {
-        play(
+        var federation = new VirtualFederation(1, directory);
+        federation.play(
                 new Apply("web"),
                 SETTLE,
                 new Edit(
                         Manifests.policy("web"),
                         "/spec/clusterAffinity",
-                        "{\"exclude\": [\"beta\"]}"),
-                new Wait(1),
-                new Apply("web"),
-                WATCH);
+                        "{\"exclude\": [\"beta\"]}"));
+        while (federation.member("beta").get(Manifests.workload("web")).isPresent()) {
+            federation.advance(FederationClock.STEP);
+        }
+
+        federation.play(new Apply("web"), WATCH);
+
+        new Convergence(federation).check(List.of());
     }
 
     private void play(Act... acts) {
