@@ -236,7 +236,7 @@ final class RecoveryWritesTest {
                 "root",
                 "PATCH",
                 APPLICATIONS + "/db",
-                "{'spec':{'groups':[{'name':'own','pvcSelector':{'matchLabels':{'app':'db'}}}]}}");
+                "{'spec':{'groups':[{'name':'default','pvcSelector':{'matchLabels':{'app':'db'}}}]}}");
         scale(200, 3);
         api.expect(200, "root", "PATCH", APPLICATIONS + "/db", "{'spec':{'groups':null}}");
         scale(200, 2);
