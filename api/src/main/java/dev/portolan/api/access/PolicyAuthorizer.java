@@ -187,13 +187,7 @@ final class PolicyAuthorizer {
 
     private void requireIfSelected(ObjectWrite write, AccessRequest.Resource bypassPermission) {
         Document object = write.object();
-        ResourceKey placement =
-                Placement.key(
-                        new WorkloadRef(
-                                object.apiVersion(),
-                                object.kind(),
-                                object.namespace(),
-                                object.name()));
+        ResourceKey placement = Placement.key(WorkloadRef.of(object));
         List<Document> policies =
                 new ArrayList<>(
                         objectLister.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));

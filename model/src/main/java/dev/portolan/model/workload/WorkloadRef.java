@@ -21,6 +21,12 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
                 object.key().name());
     }
 
+    /** Returns the reference to an object that may not be stored yet. */
+    public static WorkloadRef of(Document object) {
+        return new WorkloadRef(
+                object.apiVersion(), object.kind(), object.namespace(), object.name());
+    }
+
     /** Returns the name of the object's Placement, such as {@code frontend-deployment}. */
     public String placementName() {
         return name + "-" + kind.toLowerCase(java.util.Locale.ROOT);

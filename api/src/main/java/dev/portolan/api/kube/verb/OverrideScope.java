@@ -156,13 +156,7 @@ final class OverrideScope {
 
     /** Returns true if the object is deselected, and stays under the policy's rules. */
     private boolean retains(PlacementPolicy policy, Document object) {
-        ResourceKey key =
-                Placement.key(
-                        new WorkloadRef(
-                                object.apiVersion(),
-                                object.kind(),
-                                object.namespace(),
-                                object.name()));
+        ResourceKey key = Placement.key(WorkloadRef.of(object));
         return !selects(policy, object)
                 && objects.find(key.type(), key.namespace(), key.name())
                         .flatMap(placement ->
