@@ -41,7 +41,7 @@ final class LabAgreementIT {
     private static final TsvFile RESULTS =
             new TsvFile(
                     Path.of(System.getProperty("portolan.e2e.results", "results/replay.tsv")),
-                    "seed\tengine\trandom_acts\tacts\trestores\tseconds\tcommit\tresult");
+                    "seed\tengine\trandom_acts\tacts\trestores\tseconds\tcommit\tkinds\tresult");
 
     static Stream<Long> seeds() throws IOException {
         Map<List<String>, String> latest = new HashMap<>();
@@ -93,6 +93,7 @@ final class LabAgreementIT {
                             PacedHistory.restores(steps),
                             time.elapsed().toSeconds(),
                             commit,
+                            String.join(",", PacedHistory.kinds(steps)),
                             result));
         }
     }

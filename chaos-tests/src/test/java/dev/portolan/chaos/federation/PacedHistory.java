@@ -97,6 +97,19 @@ final class PacedHistory {
         return steps.stream().filter(step -> step.act() instanceof Act.Restore).count();
     }
 
+    /** Returns the kinds of acts in a history. Each fault and each type of recovery is a kind. */
+    static List<String> kinds(List<Step> steps) {
+        return steps.stream().map(step -> kindOf(step.act())).distinct().sorted().toList();
+    }
+
+    private static String kindOf(Act act) {
+        return switch (act) {
+            case Act.Outage outage -> outage.fault().name();
+            case Act.Recover recover -> recover.type().name();
+            default -> act.getClass().getSimpleName();
+        };
+    }
+
     /** The module's README lists the other acts. */
     private static boolean isPlayable(Act act) {
         return switch (act) {
