@@ -131,11 +131,13 @@ final class LabReplay implements AutoCloseable {
                     .as(title)
                     .isEqualTo(
                             Lists.transform(step.requests(), RecordingEndpoint.Request::outcome));
-            awaitAgreement(
-                    title,
-                    index,
-                    step.facts(),
-                    index == steps.size() - 1 ? FINAL_REST : POLL_INTERVAL);
+            if (step.facts().isPresent()) {
+                awaitAgreement(
+                        title,
+                        index,
+                        step.facts().get(),
+                        index == steps.size() - 1 ? FINAL_REST : POLL_INTERVAL);
+            }
         }
     }
 

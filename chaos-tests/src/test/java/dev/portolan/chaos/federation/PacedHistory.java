@@ -9,6 +9,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -52,8 +53,8 @@ final class PacedHistory {
                     ResourceType.CONTROLLER_REVISIONS,
                     ResourceType.REPLICA_SETS);
 
-    /** An act, with the simulation's responses and its facts at the next rest. */
-    record Step(Act act, List<RecordingEndpoint.Request> requests, Set<String> facts) {}
+    /** An act, with the simulation's responses and its facts at the rest, if one follows. */
+    record Step(Act act, List<RecordingEndpoint.Request> requests, Optional<Set<String>> facts) {}
 
     private final List<Step> steps = new ArrayList<>();
     private final List<RecordingEndpoint.Request> requests = new ArrayList<>();
@@ -76,7 +77,9 @@ final class PacedHistory {
     static List<Step> simulate(long seed, int length, Path directory) {
         var history = new PacedHistory(seed, directory);
         var random = new RandomActs(seed, history.federation);
-        Stream.of("orders", "web", "cache", "queue").map(Act.Apply::new).forEach(history::play);
+        // The other applications start while the protected one copies its volume.
+        Stream.of("orders", "web", "cache").map(Act.Apply::new).forEach(history::playWithoutRest);
+        history.play(new Act.Apply("queue"));
         history.play(new Act.BackUp());
         for (int index = 0; index < length; index++) {
             if (index == 2 * length / 3 && restores(history.steps) == 0) {
@@ -175,6 +178,12 @@ final class PacedHistory {
         };
     }
 
+    private void playWithoutRest(Act act) {
+        requests.clear();
+        federation.play(act);
+        steps.add(new Step(act, List.copyOf(requests), Optional.empty()));
+    }
+
     private void play(Act act) {
         requests.clear();
         federation.play(act);
@@ -193,7 +202,7 @@ final class PacedHistory {
             facts = observer.facts(steps.size(), writers());
             quiet = facts.equals(before) && federation.isFaultFree() ? quiet + POLL_SECONDS : 0;
         }
-        steps.add(new Step(act, List.copyOf(requests), facts));
+        steps.add(new Step(act, List.copyOf(requests), Optional.of(facts)));
     }
 
     /** A simulated agent writes even without a pod. */
