@@ -1,8 +1,5 @@
 package dev.portolan.controller;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
-
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -10,7 +7,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +22,6 @@ import java.util.function.Predicate;
  */
 public final class ControllerAudit<K> {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerAudit.class);
-
-    static final int KEYS_PER_STEP = 100;
-    static final Duration STEP_INTERVAL = Duration.ofSeconds(10);
-    static final Duration PASS_INTERVAL = Duration.ofMinutes(5);
 
     /** The time in which a change that is on its way wakes its key. */
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -49,9 +41,8 @@ public final class ControllerAudit<K> {
     /** The keys of the next pass, unless the reconciler lists its own. */
     private final Set<K> remembered = ConcurrentHashMap.newKeySet();
 
-    // Owned by the driver's thread.
-    private Iterator<K> pass = Collections.emptyIterator();
-    private long dueNanos = -1;
+    /** The keys to {@link #check}. Owned by the driver's thread. */
+    final AuditPass<K> pass = new AuditPass<>(this::startPass);
 
     ControllerAudit(Reconciler<K> reconciler, Predicate<K> exists, Consumer<Object> onMissed) {
         this.reconciler = reconciler;
@@ -72,23 +63,10 @@ public final class ControllerAudit<K> {
         };
     }
 
-    long dueNanos() {
-        return dueNanos;
-    }
-
-    /** Returns the keys to {@link #check} now. The first call starts the clock. */
-    List<K> poll(long nowNanos) {
-        if (nowNanos < dueNanos) {
-            return List.of();
-        }
-        if (dueNanos >= 0 && !pass.hasNext()) {
-            List<K> known = List.copyOf(remembered);
-            known.forEach(remembered::remove);
-            pass = reconciler.auditedKeys(known);
-        }
-        List<K> keys = Lists.newArrayList(Iterators.limit(pass, KEYS_PER_STEP));
-        dueNanos = nowNanos + (pass.hasNext() ? STEP_INTERVAL : PASS_INTERVAL).toNanos();
-        return keys;
+    private Iterator<K> startPass() {
+        List<K> known = List.copyOf(remembered);
+        known.forEach(remembered::remove);
+        return reconciler.auditedKeys(known);
     }
 
     /** Queues a key, unless it is going to run anyway. */

@@ -231,7 +231,7 @@ final class ControllerDriver<K> {
         private void dispatch() throws InterruptedException {
             while (true) {
                 // The reconciler's code must not run under the driver's lock.
-                List<K> audited = reconciler.audit.poll(nowNanos());
+                List<K> audited = reconciler.audit.pass.poll(nowNanos());
                 synchronized (ControllerDriver.this) {
                     listed = true;
                     if (ended || !isLeaderIn(term)) {
@@ -244,7 +244,9 @@ final class ControllerDriver<K> {
                     // to wake this thread.
                     wakeNanos =
                             Math.min(
-                                    Math.min(queue.nextWakeNanos(), reconciler.audit.dueNanos()),
+                                    Math.min(
+                                            queue.nextWakeNanos(),
+                                            reconciler.audit.pass.dueNanos()),
                                     nowNanos() + ReconcileQueue.TIMEOUT.toNanos());
                     TimeUnit.NANOSECONDS.timedWait(ControllerDriver.this, wakeNanos - nowNanos());
                 }

@@ -78,7 +78,7 @@ class ControllerAuditTest {
     void aLateWakeUpAndALongQueueAreNoMiss() {
         VirtualTimeDriver driver = start(Duration.ofHours(1));
         loop.outdated.add(0);
-        driver.advance(ControllerAudit.PASS_INTERVAL.plusSeconds(1));
+        driver.advance(AuditPass.PASS_INTERVAL.plusSeconds(1));
 
         loop.wake.accept(0);
         driver.advance(TWO_PASSES);
@@ -91,7 +91,7 @@ class ControllerAuditTest {
     void aWakeUpWithinTheGracePeriodIsNoMiss() {
         VirtualTimeDriver driver = start(Duration.ZERO);
         loop.outdated.add(0);
-        driver.advance(ControllerAudit.PASS_INTERVAL.plusSeconds(1));
+        driver.advance(AuditPass.PASS_INTERVAL.plusSeconds(1));
         loop.wake.accept(0);
         driver.advance(TWO_PASSES);
 
@@ -143,10 +143,9 @@ class ControllerAuditTest {
 
     @Test
     void aStepChecksABoundedNumberOfKeys() {
-        start(Duration.ZERO)
-                .advance(ControllerAudit.PASS_INTERVAL.plus(ControllerAudit.STEP_INTERVAL));
+        start(Duration.ZERO).advance(AuditPass.PASS_INTERVAL.plus(AuditPass.STEP_INTERVAL));
 
-        assertThat(loop.checks).isEqualTo(2 * ControllerAudit.KEYS_PER_STEP);
+        assertThat(loop.checks).isEqualTo(2 * AuditPass.KEYS_PER_STEP);
     }
 
     private VirtualTimeDriver start(Duration batchDelay) {

@@ -161,7 +161,7 @@ public final class VirtualTimeDriver {
         long nextWakeNanos() {
             return auditMetrics == null
                     ? queue.nextWakeNanos()
-                    : Math.min(queue.nextWakeNanos(), reconciler.audit.dueNanos());
+                    : Math.min(queue.nextWakeNanos(), reconciler.audit.pass.dueNanos());
         }
 
         boolean step() {
@@ -176,6 +176,7 @@ public final class VirtualTimeDriver {
             if (auditMetrics != null) {
                 reconciler
                         .audit
+                        .pass
                         .poll(nowNanos)
                         .forEach(key -> reconciler.audit.check(key, queue, nowNanos));
             }

@@ -12,6 +12,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ExpressionCostException;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.OverrideResult;
@@ -23,6 +24,7 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.CustomKind;
 
@@ -50,7 +52,7 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
         DESELECTED("no policy would select %s any more; the copies stay where they are"),
         EXCLUDED("this takes %s out of members that are no longer allowed"),
         REDUCED("this reduces the copies of %s"),
-        OVERRIDES_LOST("this takes overrides from %s; pods may restart"),
+        OVERRIDES_CHANGED("this changes the overrides of %s; pods may restart"),
         UNMANAGED("%s would no longer be managed in this member"),
         DELETED("this deletes %s in the members");
 
@@ -137,11 +139,26 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                     .min(PlacementPolicy.PRECEDENCE);
         }
 
+        Optional<PlacementPolicy> policy(ResourceKey key) {
+            return objects.find(key.type(), key.namespace(), key.name())
+                    .flatMap(RemovalWarnings::decode);
+        }
+
+        /** Returns the rules of a deselected object, which follow a policy that still binds it. */
+        PlacementPolicy successorOf(PlacementPolicy former, Document template) {
+            return policy(FormerPolicy.originOf(former.key()))
+                    .filter(origin -> origin.stillBinds(template, former.key()))
+                    .map(origin ->
+                            new PlacementPolicy(former.namespace(), former.name(), origin.spec()))
+                    .orElse(former);
+        }
+
         boolean selects(PlacementPolicy policy, Document template) {
             cost += policy.spec().resourceSelectors().size();
             return policy.selects(template);
         }
 
+        /** A deselected object stays in a member whatever its labels are. */
         boolean admits(PlacementPolicy policy, ClusterName name) {
             return admitted.row(policy.display())
                     .computeIfAbsent(
@@ -149,7 +166,8 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                             _ -> {
                                 cost += 1 + PolicyLimits.expressionCost(policy.spec());
                                 return member(name)
-                                        .filter(policy.spec()::allows)
+                                        .filter(member ->
+                                                policy.isFormer() || policy.spec().allows(member))
                                         .filter(member -> !policy.spec().isEvictedFrom(member))
                                         .isPresent();
                             });
@@ -232,7 +250,6 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                 for (; visited < placements.size() && !isExhausted(); visited++) {
                     after.cost += PLACEMENT_COST;
                     ObjectFields.tryRead(placements.get(visited), Placement::read)
-                            .filter(placement -> placement.spec().workload() != null)
                             .ifPresent(this::visit);
                 }
             } catch (ExpressionCostException e) {
@@ -273,21 +290,18 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
             if (template == null) {
                 return;
             }
-            Optional<PlacementPolicy> old =
-                    placement
-                            .policyKey()
-                            .filter(key -> PlacementPolicy.isType(key.type()))
-                            .flatMap(key ->
-                                    before.objects.find(key.type(), key.namespace(), key.name()))
-                            .flatMap(RemovalWarnings::decode);
-            if (edited.filter(
-                            policy ->
-                                    !policy.display().equals(placement.spec().policy())
-                                            && !after.selects(policy, template))
-                    .isPresent()) {
+            Optional<PlacementPolicy> old = placement.policyKey().flatMap(before::policy);
+            if (edited.filter(policy -> !mayGovern(policy, placement, template)).isPresent()) {
                 return;
             }
-            Optional<PlacementPolicy> next = edited.isPresent() ? after.policyFor(template) : old;
+            Optional<PlacementPolicy> next =
+                    edited.isPresent()
+                            ? after.policyFor(template)
+                                    .or(() ->
+                                            old.filter(PlacementPolicy::isFormer)
+                                                    .map(former ->
+                                                            after.successorOf(former, template)))
+                            : old;
             Map<Effect, List<ClusterReplicas>> affected = new EnumMap<>(Effect.class);
             for (ClusterReplicas share : placement.spec().clusters()) {
                 if (before.member(share.cluster()).isPresent() && !isExhausted()) {
@@ -298,6 +312,14 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                 }
             }
             affected.forEach((effect, shares) -> count(effect, placement, shares));
+        }
+
+        private boolean mayGovern(PlacementPolicy policy, Placement placement, Document template) {
+            return placement
+                            .policyKey()
+                            .map(FormerPolicy::originOf)
+                            .equals(Optional.of(policy.key()))
+                    || after.selects(policy, template);
         }
 
         private Optional<Effect> effectIn(
@@ -317,8 +339,12 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                 return Optional.of(Effect.EXCLUDED);
             }
             ReplicaRule rule = next.get().spec().replicas();
-            if (allowsFewerCopies(rule, placement)
-                    && (old.isEmpty() || !old.get().spec().replicas().equals(rule))) {
+            boolean isSelected = !next.get().isFormer();
+            if (isSelected
+                    && allowsFewerCopies(rule, placement)
+                    && (old.isEmpty()
+                            || old.get().isFormer()
+                            || !old.get().spec().replicas().equals(rule))) {
                 return Optional.of(Effect.REDUCED);
             }
             if (old.isEmpty() || placement.spec().request().pods() == 0) {
@@ -326,13 +352,18 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
             }
             List<OverrideRule> had = before.rulesFor(old.get(), template, member);
             List<OverrideRule> has = after.rulesFor(next.get(), template, member);
-            if (!had.equals(has)
+            if (isSelected
+                    && !had.equals(has)
                     && rule.mode() == ReplicaRule.Mode.Duplicate
                     && after.replicasUnder(has, template, member)
                             < before.replicasUnder(had, template, member)) {
                 return Optional.of(Effect.REDUCED);
             }
-            return has.size() < had.size() ? Optional.of(Effect.OVERRIDES_LOST) : Optional.empty();
+            boolean affectsPods =
+                    has.size() < had.size()
+                            || (!had.equals(has)
+                                    && new Overrides(has).mayChangeScheduling(template));
+            return affectsPods ? Optional.of(Effect.OVERRIDES_CHANGED) : Optional.empty();
         }
 
         private static boolean allowsFewerCopies(ReplicaRule rule, Placement placement) {

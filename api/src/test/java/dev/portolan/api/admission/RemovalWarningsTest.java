@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.validation.AdmissionCheck;
+import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -89,7 +91,7 @@ class RemovalWarningsTest {
                         "replicas",
                         "this reduces the copies of",
                         "minReadySeconds",
-                        "this takes overrides from")
+                        "this changes the overrides of")
                 .forEach((field, effect) -> {
                     Document overrides =
                             Document.parse(
@@ -117,6 +119,64 @@ class RemovalWarningsTest {
                             .asString()
                             .startsWith(effect + " 1 workload (3 replicas)");
                 });
+    }
+
+    @Test
+    void countsADeselectedWorkloadThatADrainRemovesButALabelDoesNot() {
+        Document former =
+                FormerPolicy.of(
+                        policy.edit(root ->
+                                root.withObject("/spec/clusterAffinity/labelSelector/matchLabels")
+                                        .put("tier", "gold")));
+        Document gold = aCluster("lon").withLabel("tier", "gold").document();
+        stored.remove(ResourceType.PLACEMENT_POLICIES);
+        stored.put(FormerPolicy.TYPE, List.of(former));
+        stored.put(ResourceType.MEMBER_CLUSTERS, List.of(gold));
+        stored.put(
+                ResourceType.PLACEMENTS,
+                List.of(
+                        placement("apps/v1", "Deployment")
+                                .edit(root ->
+                                        root.withObject("/spec")
+                                                .put(
+                                                        "policy",
+                                                        "PlacementPolicy shop/" + former.name()))));
+
+        assertThat(update(gold, aCluster("lon").document())).isEmpty();
+        assertThat(
+                        update(
+                                gold,
+                                aCluster("lon")
+                                        .withTaint("drain", "", Taint.Effect.NoExecute)
+                                        .document()))
+                .singleElement()
+                .asString()
+                .startsWith("this takes 1 workload (3 replicas) out");
+    }
+
+    @Test
+    void countsTheWorkloadsWhoseNodesAnEditedOverrideChanges() {
+        String overrides =
+                """
+                {"apiVersion": "portolan.dev/v1alpha1", "kind": "OverridePolicy",
+                 "metadata": {"namespace": "shop", "name": "disks"},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                          "overrides": [{"name": "fast", "jsonPatch": [
+                            {"op": "add", "path": "/spec/template/spec/nodeSelector", "value": {"disk": "ssd"}}]}]}}
+                """;
+        stored.put(ResourceType.OVERRIDE_POLICIES, List.of(Document.parse(overrides)));
+
+        assertThat(
+                        update(
+                                Document.parse(overrides),
+                                Document.parse(overrides.replace("ssd", "sdd"))))
+                .singleElement()
+                .asString()
+                .startsWith("this changes the overrides of 1 workload (5 replicas)");
+    }
+
+    private List<String> update(Document old, Document object) {
+        return new RemovalWarnings(KINDS).review(input(object, old)).warnings();
     }
 
     private List<String> delete(Document object) {

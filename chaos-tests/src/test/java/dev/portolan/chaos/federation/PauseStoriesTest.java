@@ -84,6 +84,31 @@ final class PauseStoriesTest {
     }
 
     @Test
+    void anUnknownBackupLocationOrMemberBlocksTheResume() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new BackUp(),
+                new Act.Join("delta", "aws", List.of(4)),
+                new Wait(20),
+                new Restore(0));
+        alpha.update(
+                volumeGroup(alpha),
+                root ->
+                        root.withObject("/spec/backup")
+                                .put("credentials", "digest")
+                                .putObject("rule")
+                                .put("location", "offsite")
+                                .put("interval", "1h"));
+
+        federation.play(WATCH);
+
+        assertThat(control().blockers())
+                .extracting(Blocker::reason)
+                .contains(Reason.NotJoined, Reason.UnknownLocation);
+    }
+
+    @Test
     @Tag("long")
     void newProtectionWaitsForAnOverruledMember() {
         federation.play(

@@ -1,9 +1,13 @@
 package dev.portolan.daemon.demo;
 
+import com.google.common.base.Throwables;
+
 import dev.portolan.cli.client.ClientException;
 
 import java.net.BindException;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /**
  * The translation of a {@link BindException} during the demo's startup into an error for the user.
@@ -16,18 +20,18 @@ final class BindFailures {
      * failed bind.
      */
     static Optional<ClientException> explain(Throwable failure) {
-        String listenerMessage = "";
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            String message = String.valueOf(cause.getMessage());
+        // A listener names its address in the exception that it wraps around the JDK's.
+        Throwable wrapper = failure;
+        for (Throwable cause : Throwables.getCausalChain(failure)) {
             if (cause instanceof BindException) {
                 return Optional.of(
                         new ClientException(
-                                (listenerMessage.isEmpty() ? message : listenerMessage)
+                                wrapper.getMessage()
                                         + "; the demo uses fixed addresses: if another demo is"
                                         + " running, stop it first"));
             }
-            if (message.startsWith("cannot listen")) {
-                listenerMessage = message;
+            if (!(cause instanceof ExecutionException || cause instanceof CompletionException)) {
+                wrapper = cause;
             }
         }
         return Optional.empty();

@@ -25,6 +25,16 @@ class BindFailuresTest {
     }
 
     @Test
+    void findsTheAddressWhateverTheListenerCallsIt() {
+        var failure =
+                new IOException(
+                        "plugin/health: no port 8080", new ExecutionException(new BindException()));
+
+        assertThat(BindFailures.explain(failure).orElseThrow())
+                .hasMessageStartingWith("plugin/health: no port 8080");
+    }
+
+    @Test
     void ignoresOtherFailures() {
         assertThat(BindFailures.explain(new IllegalStateException(new IOException("disk is full"))))
                 .isEmpty();

@@ -157,6 +157,7 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             NoLease("lacks or refuses the leader's lease, so another leader may be alive"),
             NotJoined("was a member under the last leader, and has no MemberCluster"),
             UnknownApplication("is the primary of %s; apply that ProtectedApplication again"),
+            UnknownLocation("backs %s up to an unknown BackupLocation; apply that again"),
             Unsigned("reports a role in %s that this federation has not signed"),
             PrimaryUnconfirmed("does not confirm the primary of %s, so a resume may lose writes"),
             PrimaryNotPlaced("is the primary of %s, whose workload is not placed there");

@@ -20,6 +20,9 @@ import java.util.Optional;
 public record ClusterReplicas(ClusterName cluster, int replicas, Optional<ResourceVector> request)
         implements ClusterReplicasBuilder.With {
     public ClusterReplicas {
+        if (cluster == null) {
+            throw new IllegalArgumentException("cluster is required");
+        }
         if (replicas < 0) {
             throw new IllegalArgumentException(
                     cluster + ": replicas must not be negative, but are " + replicas);

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedMap;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.FormerPolicy;
+import dev.portolan.model.policy.HardLimit;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
@@ -114,6 +115,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         }
 
         public Spec {
+            if (workload == null) {
+                throw new IllegalArgumentException("workload is required");
+            }
             ordinals = ImmutableSortedMap.copyOf(ordinals);
             request = request == null ? ResourceVector.ZERO : request;
             clusters = List.copyOf(clusters);
@@ -205,6 +209,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     duplicated
      * @param requestsHeld whether a cluster keeps its earlier reservation, because the pods' larger
      *     requests do not fit
+     * @param quotaLimits the namespace's limits, if they keep replicas unplaced
      * @param hold present while a removal waits
      */
     @RecordBuilder
@@ -223,25 +228,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<UnhealthyMember> unhealthy,
             Map<ClusterName, Long> formerOrdinals,
             boolean requestsHeld,
+            List<HardLimit> quotaLimits,
             Optional<PlacementHold> hold)
             implements PlacementStatusBuilder.With {
-        public static final Status EMPTY =
-                new Status(
-                        List.of(),
-                        0,
-                        "",
-                        List.of(),
-                        Map.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        0,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        false,
-                        Optional.empty());
+        public static final Status EMPTY = Document.empty().read(Status.class);
         public static final int MAX_HISTORY_ENTRIES = 10;
 
         public Status {
@@ -254,6 +244,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             opinions = List.copyOf(opinions);
             retainedVolumes = List.copyOf(retainedVolumes);
             unhealthy = List.copyOf(unhealthy);
+            quotaLimits = List.copyOf(quotaLimits);
             formerOrdinals = ImmutableSortedMap.copyOf(formerOrdinals);
         }
 

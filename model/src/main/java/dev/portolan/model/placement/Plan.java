@@ -1,6 +1,7 @@
 package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.HardLimit;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
  *     not, or is the first
  * @param ordinals see {@link Placement.Spec#ordinals}
  * @param requestsHeld see {@link Placement.Status#requestsHeld}
+ * @param quotaLimits see {@link Placement.Status#quotaLimits}
  */
 @RecordBuilder
 public record Plan(
@@ -51,7 +53,8 @@ public record Plan(
         String reason,
         String moveCause,
         Map<ClusterName, Long> ordinals,
-        boolean requestsHeld)
+        boolean requestsHeld,
+        List<HardLimit> quotaLimits)
         implements PlanBuilder.With {
     /** Creates a plan that leaves the ordinals to the template. */
     public Plan(
@@ -81,7 +84,8 @@ public record Plan(
                 reason,
                 moveCause,
                 Map.of(),
-                false);
+                false,
+                List.of());
     }
 
     public Plan {
@@ -105,29 +109,20 @@ public record Plan(
 
     /** Returns a copy that places no replicas, with {@code cause} as its reason. */
     public Plan heldBack(String cause) {
-        return new Plan(
-                workload,
-                policy,
-                basedOn,
-                List.of(),
-                workload.replicas(),
-                0,
-                false,
-                verdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
-                topVerdicts.stream().map(verdict -> verdict.heldBack(cause)).toList(),
-                refusals,
-                cause,
-                "",
-                ordinals,
-                false);
+        return with().clusters(List.of())
+                .unplaced(workload.replicas())
+                .violations(0)
+                .capacityLimited(false)
+                .verdicts(verdicts.stream().map(verdict -> verdict.heldBack(cause)).toList())
+                .topVerdicts(topVerdicts.stream().map(verdict -> verdict.heldBack(cause)).toList())
+                .reason(cause)
+                .moveCause("")
+                .requestsHeld(false)
+                .build();
     }
 
     /** Returns the cause and the result, for the history and the event. */
     public String describeChange() {
         return moveCause.isEmpty() ? reason : MessageText.abbreviate(moveCause + "; now " + reason);
-    }
-
-    public Plan withReasonAppended(String detail) {
-        return withReason(reason + "; " + detail);
     }
 }

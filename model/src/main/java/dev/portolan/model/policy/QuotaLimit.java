@@ -7,7 +7,6 @@ import dev.portolan.model.resource.Namespace;
 
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * One limit of a {@link PlacementQuota} with its current usage, as it applies to one placement. The
@@ -26,8 +25,6 @@ public record QuotaLimit(
         HardLimit hard,
         long used,
         long usedByPlacement) {
-    private static final Pattern USAGE_IN_MESSAGE =
-            Pattern.compile(", of which other workloads use [^,]+");
 
     /**
      * The resources that placements have reserved.
@@ -93,13 +90,5 @@ public record QuotaLimit(
                 + MessageText.count(requested.pods(), "replica asks", "replicas ask")
                 + " for "
                 + hard.format(amount);
-    }
-
-    /**
-     * Removes the other placements' usage from a {@link #rejectionMessage}, so that the text stays
-     * the same when they change.
-     */
-    public static String stripUsage(String text) {
-        return USAGE_IN_MESSAGE.matcher(text).replaceAll("");
     }
 }

@@ -110,10 +110,6 @@ final class PlacementQuotaTest {
                 .isEqualTo(
                         "quota team of namespace shop allows 16Gi memory on fra, of which other"
                                 + " workloads use 11Gi, but 2 replicas ask for 4Gi");
-        assertThat(QuotaLimit.stripUsage(limit.rejectionMessage(requested)))
-                .isEqualTo(
-                        "quota team of namespace shop allows 16Gi memory on fra, but 2 replicas ask"
-                                + " for 4Gi");
     }
 
     @Test

@@ -27,6 +27,8 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.BackupLocation;
+import dev.portolan.model.volume.BackupTask;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
@@ -275,7 +277,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
     }
 
     /** A resume must not move a running primary's workload to where the backup had it. */
-    private static Optional<Reason> objectionOf(
+    private Optional<Reason> objectionOf(
             GroupReport primary, ProtectedApplication application, FederationSnapshot snapshot) {
         if (primary.knowsEpochAfter(primary.epoch())) {
             return Optional.of(Reason.PrimaryUnconfirmed);
@@ -285,6 +287,18 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         boolean isPlaced =
                 placed.isEmpty() || status.workloadMember().map(placed::contains).orElse(true);
         return Optional.of(Reason.PrimaryNotPlaced)
-                .filter(_ -> primary.isNewsTo(status) || !isPlaced);
+                .filter(_ -> primary.isNewsTo(status) || !isPlaced)
+                .or(() -> unknownLocation(primary));
+    }
+
+    /** A resume would take the credentials from the primary, and so end its backups. */
+    private Optional<Reason> unknownLocation(GroupReport primary) {
+        return primary.group()
+                .spec()
+                .backup()
+                .flatMap(BackupTask::rule)
+                .map(rule -> BackupLocation.key(rule.location()))
+                .filter(key -> leader.store().get(key, ReadConsistency.LOCAL).isEmpty())
+                .map(_ -> Reason.UnknownLocation);
     }
 }

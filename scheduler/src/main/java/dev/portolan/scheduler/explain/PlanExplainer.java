@@ -3,6 +3,7 @@ package dev.portolan.scheduler.explain;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.MessageText;
@@ -75,7 +76,13 @@ public final class PlanExplainer {
                         .map(current -> new MoveCauses(ranking, allocation, current).describe())
                         .orElse(""),
                 allocation.ordinals(),
-                !requests.isEmpty());
+                !requests.isEmpty(),
+                allocation.blockedByQuota() == 0
+                        ? List.of()
+                        : context.request().quotas().stream()
+                                .map(QuotaLimit::hard)
+                                .distinct()
+                                .toList());
     }
 
     /** Computes {@link Plan#topVerdicts} on first access. */

@@ -4,9 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
@@ -19,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -91,14 +88,13 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
         return new PlannedLoss(moves ? List.of() : kept, stopped, isUrgent);
     }
 
-    /** Returns true if a drain, a failure or a revocation takes replicas off a member. */
+    /** Returns true if a drain or a failure takes replicas off a member. */
     private static boolean mustLeave(
             ClusterName name, Placement current, Plan plan, ClusterCache cache, Instant now) {
         MemberCluster member = cache.members().get(name);
         return member == null
                 || member.lostSince().isPresent()
                 || plan.policy().spec().isEvictedFrom(member)
-                || isRevoked(name, current, plan, cache)
                 || current.status().failedMembers().contains(name)
                 || current.status().clusters().stream()
                         .filter(report -> report.cluster().equals(name))
@@ -107,24 +103,6 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
                                         || report.pendingDeadline()
                                                 .filter(at -> !now.isBefore(at))
                                                 .isPresent());
-    }
-
-    /**
-     * A takeover by an author without permission is an edit, even after a part of it is committed.
-     */
-    private static boolean isRevoked(
-            ClusterName name, Placement current, Plan plan, ClusterCache cache) {
-        Predicate<PlacementPolicy> isDenied =
-                policy ->
-                        !cache.permissions().permissionFor(policy, current.workload()).allows(name);
-        return isDenied.test(plan.policy())
-                && cache.policyOf(current).filter(isDenied).isPresent()
-                && current.status()
-                        .hold()
-                        .map(PlacementHold::removal)
-                        .filter(held -> held.trigger() == PlacementHold.Trigger.PolicyEdit)
-                        .filter(held -> held.members().contains(name))
-                        .isEmpty();
     }
 
     private static boolean hasNewNeeds(Placement current, Workload workload) {

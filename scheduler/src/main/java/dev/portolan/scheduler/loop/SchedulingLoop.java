@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.controller.AuditPass;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
@@ -79,7 +80,7 @@ public final class SchedulingLoop {
     private final EvictionDeadlines deadlines = new EvictionDeadlines(cache);
 
     private final RetryQueue retries = new RetryQueue();
-    private final PlacementAudit audit = new PlacementAudit(cache, workloads);
+    private final AuditPass<ResourceKey> audit = new AuditPass<>(workloads::walkPlacementKeys);
     private final CapacityBackoff capacityBackoff;
     private final WorkQueue workQueue;
     private final BatchScheduler scheduler;
@@ -160,8 +161,8 @@ public final class SchedulingLoop {
     }
 
     /**
-     * Takes a further step for the suspects of the {@link PlacementAudit}, if the loop is idle. No
-     * input and no timer explains its decisions, so each counts as missed.
+     * Takes a further step for the outdated Placements of the {@link AuditPass}, if the loop is
+     * idle. No input and no timer explains its decisions, so each counts as missed.
      */
     public Optional<SchedulingStep> audit(Consumer<Object> onMissed) {
         if (term.isEmpty()
@@ -170,7 +171,9 @@ public final class SchedulingLoop {
                 || retries.nextDeadline().isPresent()) {
             return Optional.empty();
         }
-        List<ResourceKey> suspects = audit.pollSuspects(lastStepAt);
+        long nowNanos = Instant.EPOCH.until(lastStepAt).toNanos();
+        List<ResourceKey> suspects =
+                audit.poll(nowNanos).stream().filter(selector::isOutdated).toList();
         if (suspects.isEmpty()) {
             return Optional.empty();
         }

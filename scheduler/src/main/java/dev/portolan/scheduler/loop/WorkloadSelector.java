@@ -1,7 +1,9 @@
 package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -131,6 +133,25 @@ final class WorkloadSelector {
     private boolean isInForce(PlacementPolicy former, ResourceKey key) {
         return outlivesPolicy(key)
                 && formerPolicies.lastOf(key).equals(Optional.of(former.display()));
+    }
+
+    /**
+     * Returns true if a Placement is missing, or made for another policy or replica count. Its
+     * choice of members may be older than their capacity by design.
+     */
+    boolean isOutdated(ResourceKey key) {
+        Optional<Document> template = workloads.template(key).map(StoredObject::content);
+        Optional<String> policy = template.flatMap(cache::policyFor).map(PlacementPolicy::display);
+        Placement placement = cache.placement(key).orElse(null);
+        if (placement == null || template.isEmpty()) {
+            return policy.isPresent();
+        }
+        int replicas = placement.spec().templateReplicas().orElse(placement.spec().replicas());
+        boolean isScaled =
+                template.get().apiVersion().equals("apps/v1")
+                        && template.get().at("spec", "replicas").asInt(replicas) != replicas;
+        return placement.status().hold().isEmpty()
+                && (isScaled || !policy.equals(Optional.of(placement.spec().policy())));
     }
 
     /** Returns the warnings and policy status updates that are due. */

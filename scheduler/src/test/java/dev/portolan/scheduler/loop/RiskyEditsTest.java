@@ -186,6 +186,47 @@ class RiskyEditsTest {
     }
 
     @Test
+    void anEditByAnAuthorWithoutPermissionNeedsApproval() {
+        harness.apply(deployment("web", 20, "10m"))
+                .apply(
+                        byAnAuthorWithoutPermission(
+                                all().onClusters("fra")
+                                        .document()
+                                        .edit(root ->
+                                                root.withObject("/spec")
+                                                        .put("evictUnmatched", true))));
+        settle();
+
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys(MEMBERS);
+        approve();
+        assertThat(harness.replicasByCluster(WEB)).containsOnlyKeys("fra");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'/spec/replicas', 'value': 0",
+                "'/spec/template/spec/nodeSelector', 'value': {'disk': 'sdd'}"
+            })
+    void anEditOfAnOverrideStopsNoReplicasWithoutApproval(String patch) {
+        String overrides =
+                """
+                {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "tuning"},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                          "overrides": [{"name": "ams", "clusters": {"clusterNames": ["ams"]},
+                                         "jsonPatch": [{"op": "add", "path": PATCH}]}]}}
+                """;
+        harness.apply(
+                deployment("web", 20, "10m"),
+                Document.parse(overrides.replace("PATCH", "\"/spec/paused\", \"value\": false")));
+
+        harness.apply(Document.parse(overrides.replace("PATCH", patch.replace('\'', '"'))));
+        settle();
+
+        assertThat(harness.replicasByCluster(WEB)).containsEntry("ams", 20);
+    }
+
+    @Test
     void deselectedObjectsWithoutPodsReachTheMembersThatAWorkloadCanGrowTo() {
         harness.delete(all().document())
                 .with(gold("par"), aCluster("rom"))

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.controller.AuditPass;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.PolicyFixture;
@@ -85,7 +86,7 @@ final class SchedulingLoopTest {
         var _ =
                 loop.step(
                         List.of(new SchedulingInput.Changed(List.of(seemsUnchanged))),
-                        harness.now().plus(SETTLE_TIME));
+                        harness.now().plus(AuditPass.PASS_INTERVAL));
 
         assertThat(loop.audit(missed::add).orElseThrow().effects())
                 .hasAtLeastOneElementOfType(SchedulingEffect.Commit.class);

@@ -60,7 +60,7 @@ spec:
                         required: [member, reason]
                         properties:
                           member: {type: string, description: The member cluster.}
-                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
+                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, UnknownLocation, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
                           application: {type: string, description: The ProtectedApplication that it concerns.}
                     changes:
                       type: array

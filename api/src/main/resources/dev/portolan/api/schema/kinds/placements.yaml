@@ -188,6 +188,14 @@ spec:
                   items: {$ref: dev.portolan.ClusterReplicas}
                 preempted: {type: integer, format: int32, description: The number of unplaced replicas that were preempted. They do not keep running in their previous cluster.}
                 requestsHeld: {type: boolean, description: "Whether a cluster keeps its earlier reservation, because the pods' larger requests do not fit."}
+                quotaLimits:
+                  type: array
+                  description: The limits of the namespace's PlacementQuotas, if they keep replicas unplaced.
+                  items:
+                    type: object
+                    properties:
+                      name: {type: string, description: "The resource, as the quota names it."}
+                      amount: {type: integer, format: int64, description: The limit; in millicores for CPU.}
                 opinions:
                   type: array
                   description: The responses of placement plugins at the time of the decision.

@@ -322,6 +322,6 @@ final class CorefileParser {
     private CorefileException parseError(String message) {
         return new CorefileException(
                 new CorefileProblem(
-                        currentFile(), currentLine(), "Error during parsing: " + message));
+                        currentFile(), currentLine(), message, /* isParseError= */ true));
     }
 }

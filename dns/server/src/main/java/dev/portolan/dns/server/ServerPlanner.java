@@ -216,14 +216,9 @@ final class ServerPlanner {
                         new CorefileProblem(
                                 problem.file(),
                                 problem.line(),
-                                "plugin/" + name + ": " + withoutPrefix(problem.message())));
+                                "plugin/" + name + ": " + problem.message()));
             }
             return Optional.empty();
         }
-    }
-
-    private static String withoutPrefix(String message) {
-        String prefix = "Error during parsing: ";
-        return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
     }
 }

@@ -36,12 +36,17 @@ public final class ModelInterner {
 
     /**
      * Returns a copy without verdicts, history and conditions, which remain in the stored object.
-     * The reason is kept only if replicas are unplaced or requests do not fit, and of the refusals
-     * only those by overrides.
+     * The reason, and refusals other than by overrides, are kept only if replicas are unplaced.
      */
     Placement compact(Placement placement) {
         Placement.Spec spec = placement.spec();
         Placement.Status status = placement.status();
+        boolean isPlaced = status.unplaced() == 0;
+        Map<String, Integer> refusals =
+                isPlaced
+                        ? Maps.filterKeys(
+                                status.refusals(), PlacementVerdict.OVERRIDE_FAILS::equals)
+                        : status.refusals();
         return new Placement(
                 intern(placement.namespace()),
                 placement.name(),
@@ -61,23 +66,16 @@ public final class ModelInterner {
                         spec.turn(),
                         spec.ordinals()),
                 intern(
-                        new Placement.Status(
-                                List.of(),
-                                status.unplaced(),
-                                status.unplaced() == 0 ? "" : status.reason(),
-                                List.of(),
-                                Maps.filterKeys(
-                                        status.refusals(), PlacementVerdict.OVERRIDE_FAILS::equals),
-                                status.clusters(),
-                                List.of(),
-                                internAll(status.nominated()),
-                                status.preempted(),
-                                List.of(),
-                                internAll(status.retainedVolumes()),
-                                status.unhealthy(),
-                                status.formerOrdinals(),
-                                status.requestsHeld(),
-                                status.hold())));
+                        status.with()
+                                .conditions(List.of())
+                                .verdicts(List.of())
+                                .history(List.of())
+                                .opinions(List.of())
+                                .reason(isPlaced ? "" : status.reason())
+                                .refusals(refusals)
+                                .nominated(internAll(status.nominated()))
+                                .retainedVolumes(internAll(status.retainedVolumes()))
+                                .build()));
     }
 
     Workload compact(Workload workload) {
@@ -116,8 +114,8 @@ public final class ModelInterner {
 
     /** Returns an equal instance from the table, or adds and returns the given one. */
     @SuppressWarnings("unchecked")
-    public // The cast is safe: equal records, strings and lists have the same type.
-    <T> T intern(T value) {
+    // The cast is safe: equal values have the same type.
+    public <T> T intern(T value) {
         if (valuesByHash.size() >= MAX_ENTRIES) {
             valuesByHash.clear();
         }

@@ -29,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Maps each placement key to its template (the manifest that the user applied) and, once a policy
@@ -113,6 +116,14 @@ public final class WorkloadCache {
     /** Returns the placement keys of all templates, whether or not a policy selects them. */
     public Set<ResourceKey> placementKeys() {
         return templateKeys.keySet();
+    }
+
+    /** Returns a cursor over the {@link #placementKeys}, which stays valid while they change. */
+    public Iterator<ResourceKey> walkPlacementKeys() {
+        ResourceKey start = ResourceKey.of(ResourceType.PLACEMENTS, "");
+        return Stream.iterate(
+                        templateKeys.higherKey(start), Objects::nonNull, templateKeys::higherKey)
+                .iterator();
     }
 
     public List<ResourceKey> placementKeysIn(Namespace namespace) {

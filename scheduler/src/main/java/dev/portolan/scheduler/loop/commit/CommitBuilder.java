@@ -109,8 +109,9 @@ public final class CommitBuilder {
             Plan explainedPlan =
                     result.victims().isEmpty()
                             ? plan
-                            : plan.withReasonAppended(
-                                    PlacementRenderer.VICTIMS_PREFIX.substring(2)
+                            : plan.withReason(
+                                    plan.reason()
+                                            + "; makes room by preempting "
                                             + describeVictims(result, key.namespace()));
             commits.add(commitEffect(key, selected, explainedPlan, result.nominated(), term, now));
         }
@@ -362,9 +363,7 @@ public final class CommitBuilder {
                 || !plan.clusters().equals(current.spec().clusters())) {
             return false;
         }
-        // The cached Placement lacks the refusals.
-        Placement stored = Placement.read(cache.get(current.key()).orElseThrow().content());
-        Map<String, Integer> before = stored.status().refusals();
+        Map<String, Integer> before = current.status().refusals();
         boolean hadNoClusters = before.isEmpty() && plan.clusters().isEmpty();
         return plan.refusals().equals(before)
                 ? plan.reason().equals(current.status().reason())

@@ -12,7 +12,6 @@ import dev.portolan.model.placement.PlacementHold;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PluginResponse;
-import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -40,11 +39,6 @@ import java.util.UUID;
  * have reported is preserved. Pure.
  */
 public final class PlacementRenderer {
-    /**
-     * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when
-     * reasons are compared.
-     */
-    static final String VICTIMS_PREFIX = "; makes room by preempting ";
 
     private static final String NOT_SELECTED =
             "no policy selects it any more, so it stays where it is, under the rules of its last"
@@ -106,13 +100,15 @@ public final class PlacementRenderer {
     }
 
     /**
-     * Compares reasons without the victims and without other workloads' quota usage, which can
+     * The text also names the victims of a preemption, and other workloads' quota usage. Those
      * change while the outcome stays the same.
      */
     private static boolean isSameReason(Plan plan, Placement current) {
-        String before = current.status().reason().replaceFirst(VICTIMS_PREFIX + ".*", "");
-        return plan.reason().equals(before)
-                || QuotaLimit.stripUsage(plan.reason()).equals(QuotaLimit.stripUsage(before));
+        Placement.Status before = current.status();
+        return before.nominated().isEmpty() && before.quotaLimits().isEmpty()
+                ? plan.reason().equals(before.reason())
+                : plan.refusals().equals(before.refusals())
+                        && plan.quotaLimits().equals(before.quotaLimits());
     }
 
     /** A new version of a placement, both as a model value and as the document to store. */
@@ -154,6 +150,7 @@ public final class PlacementRenderer {
         putUnless(List.of(), status, "retainedVolumes", next.status().retainedVolumes());
         putUnless(Map.of(), status, "formerOrdinals", next.status().formerOrdinals());
         putUnless(false, status, "requestsHeld", plan.requestsHeld());
+        putUnless(List.of(), status, "quotaLimits", plan.quotaLimits());
         putUnless(List.of(), status, "opinions", pluginResponses);
         putUnless(0, status, "preempted", next.status().preempted());
         putUnless(List.of(), status, "nominated", nominated);
@@ -313,6 +310,7 @@ public final class PlacementRenderer {
                 before.unhealthy(),
                 existing.map(current -> formerOrdinals(current, plan)).orElse(Map.of()),
                 plan.requestsHeld(),
+                plan.quotaLimits(),
                 Optional.empty());
     }
 

@@ -97,9 +97,7 @@ final class RemovalRecorder {
     /** An unreadable Placement decides nothing, and must not fail the state machine. */
     private static Optional<Placement> read(Document placement) {
         return ObjectFields.tryRead(placement, document -> Placement.read(document).policyKey())
-                .map(_ -> Placement.read(placement))
-                .filter(found ->
-                        found.spec().workload() != null && !found.members().contains(null));
+                .map(_ -> Placement.read(placement));
     }
 
     private void onOperation(StoredObject before, Optional<Document> after) {
