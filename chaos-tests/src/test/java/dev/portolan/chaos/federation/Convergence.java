@@ -82,6 +82,7 @@ final class Convergence {
             if (federation.intent.protectionEnds() > 0) {
                 cleanUpFormerProtection();
             }
+            federation.members.forEach(this::deleteClaimLeftBehind);
             List<String> problems = problems();
             if (!problems.isEmpty() && federation.intent.hasLostState()) {
                 deleteSurplusStrays();
@@ -110,6 +111,24 @@ final class Convergence {
                     .forEach(member ->
                             federation.commands.run(
                                     new Act.DeleteProtectedClaim(member.name.value())));
+        }
+    }
+
+    /** Does what the status asks for if a second pod has run elsewhere, without protection. */
+    private void deleteClaimLeftBehind(VirtualMember member) {
+        var claim =
+                new ResourceKey(
+                        ResourceType.VOLUME_CLAIMS,
+                        Manifests.PROTECTED.namespace(),
+                        "data-orders-1");
+        if (operator.get(Manifests.PROTECTED)
+                .filter(application ->
+                        application
+                                .text("status", "reason")
+                                .startsWith(member.name + " has the claim " + claim.name()))
+                .isPresent()) {
+            federation.intent.giveUp(member.name, claim);
+            member.delete(claim);
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.portolan.chaos.federation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
+import dev.portolan.api.defaults.KindDefaults;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
 import dev.portolan.chaos.federation.UserIntent.Consent;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -154,16 +156,24 @@ final class LossChecks {
                     Violation.Invariant.FINISHED_STAYS_FINISHED,
                     key + " starts again in " + member.name);
         }
-        JsonNode template = change.object().content().at("spec", "template");
-        if (change.previous()
-                .filter(old -> !old.content().at("spec", "template").equals(template))
-                .isEmpty()) {
+        if (change.previous().filter(old -> hasOtherPods(old, change.object())).isEmpty()) {
             return;
         }
         if (!intent.allows(key.name(), Consent.STOP)) {
             templateChanges.add(Map.entry(member.name, key.name()));
         }
         lastTemplateChange.put(Map.entry(member.name, key.name()), change.revision());
+    }
+
+    /** A simulated member stores no defaults, so spelling them out changes no pod. */
+    private static boolean hasOtherPods(StoredObject before, StoredObject after) {
+        ServedKind kind = KindRegistry.member().byType(after.key().type()).orElseThrow();
+        return !before.content()
+                        .at("spec", "template")
+                        .equals(after.content().at("spec", "template"))
+                && !KindDefaults.served(kind, before.content())
+                        .at("spec", "template")
+                        .equals(KindDefaults.served(kind, after.content()).at("spec", "template"));
     }
 
     static boolean isComplete(Document job) {

@@ -45,17 +45,23 @@ final class RandomStoriesTest {
                                         System.getProperty(
                                                 "portolan.results", directory + "/results.tsv")),
                         "seeds\toutcome\tcommit\tfindings");
-        Map<String, String> outcomes = new HashMap<>();
-        results.rows().forEach(row -> outcomes.put(row.get(0), row.get(1)));
+        Map<String, String> recorded = new HashMap<>();
+        results.rows().forEach(row -> recorded.put(row.get(0), row.get(3)));
         String commit = GitCommit.describe();
         List<String> failures = new ArrayList<>();
 
         for (List<Long> batch :
                 Iterables.partition(Seeds.of(10, Duration.ofMinutes(5)), BATCH_SIZE)) {
             String range = batch.getFirst() + "-" + batch.getLast();
-            if (!"ok".equals(outcomes.get(range))) {
+            String earlier = recorded.get(range);
+            List<Long> open =
+                    batch.stream()
+                            .filter(seed ->
+                                    earlier == null || earlier.contains("seed " + seed + ","))
+                            .toList();
+            if (!open.isEmpty()) {
                 List<String> findings =
-                        batch.parallelStream()
+                        open.parallelStream()
                                 .map(this::failureOf)
                                 .flatMap(Optional::stream)
                                 .toList();

@@ -202,6 +202,21 @@ final class ScriptedStoriesTest {
         new Convergence(federation).check(List.of());
     }
 
+    @Tag("long")
+    @Test
+    void aFinishedJobThatTheBackupLacksIsAStrayAtOnce() {
+        play(
+                new Apply("report"),
+                WATCH,
+                new BackUp(),
+                new Act.Recreate(ResourceType.JOBS),
+                WATCH,
+                new Restore(0),
+                new Act.Resume(),
+                SETTLE,
+                new Delete(Manifests.workload("report")));
+    }
+
     private void play(Act... acts) {
         assertThat(Story.of(1, directory, List.of(acts)).violation()).isEmpty();
     }

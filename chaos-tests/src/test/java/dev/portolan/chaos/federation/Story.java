@@ -1,5 +1,6 @@
 package dev.portolan.chaos.federation;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Streams;
 
 import java.nio.file.Path;
@@ -81,6 +82,12 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
             return new Story(seed, played, Optional.empty(), federation.trace.digest());
         } catch (Violation violation) {
             return new Story(seed, played, Optional.of(violation), federation.trace.digest());
+        } catch (RuntimeException e) {
+            var crash =
+                    new Violation(
+                            Violation.Invariant.NO_INTERNAL_ERROR,
+                            Throwables.getStackTraceAsString(e));
+            return new Story(seed, played, Optional.of(crash), federation.trace.digest());
         }
     }
 

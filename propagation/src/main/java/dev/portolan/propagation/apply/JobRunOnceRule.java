@@ -1,6 +1,8 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -40,11 +42,17 @@ final class JobRunOnceRule {
                 .map(member -> "waits until the copy in " + member + " has stopped");
     }
 
-    /** Returns true for a finished copy whose template exists. It holds the result and the logs. */
+    /**
+     * Returns true for a finished copy whose own template exists. It holds the result and the logs.
+     */
     static boolean isRetained(ResourceKey key, Document copy, ApplyContext context) {
         return JobOutcome.appliesTo(key.type())
                 && JobOutcome.of(copy).isPresent()
-                && context.desiredState().templateExists(key)
+                && context.desiredState()
+                        .templates()
+                        .apply(key)
+                        .map(TemplateRef::of)
+                        .equals(Optional.of(ManagedMetadata.templateOf(key, copy)))
                 && !isObsolete(key, copy, context);
     }
 
