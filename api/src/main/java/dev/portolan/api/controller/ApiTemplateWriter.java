@@ -37,7 +37,12 @@ public record ApiTemplateWriter(ApiHttpHandler.Router api, Supplier<KindRegistry
                         template.node(),
                         FIELD_MANAGER,
                         CALLER);
-        var response = (ApiResponse.Buffered) api.handle(request, Optional.empty());
+        // An older CustomResourceDefinition would silently drop the newer fields.
+        var response =
+                (ApiResponse.Buffered)
+                        api.handle(
+                                request.withParameter("fieldValidation", "Strict"),
+                                Optional.empty());
         return response.code() < 300
                 ? Optional.empty()
                 : Optional.of(Document.parse(response.body()).text("message"));

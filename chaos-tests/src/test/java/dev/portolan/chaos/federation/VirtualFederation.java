@@ -168,7 +168,16 @@ final class VirtualFederation {
     private void replaceControlCluster(FederationState state) {
         running.remove(leader);
         intent.recordLossOfState();
+        if (protectedPods(state) < protectedPods(leader.state())) {
+            intent.recordEndOfProtection();
+        }
         elect(state);
+    }
+
+    private static int protectedPods(FederationState state) {
+        return state.get(Manifests.workload(Manifests.PROTECTED.name()))
+                .map(workload -> Math.max(1, Manifests.replicasOf(workload.content())))
+                .orElse(1);
     }
 
     private void resume() {

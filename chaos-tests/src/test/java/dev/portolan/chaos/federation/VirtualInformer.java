@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.kube.table.ResponseFormat;
-import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.members.connect.DocumentSerialization;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -133,7 +132,7 @@ final class VirtualInformer implements InvocationHandler {
 
     private ObjectNode served(StoredObject object) {
         return new ObjectRenderer(
-                        KindRegistry.member().byType(type).orElseThrow(),
+                        member.kinds.byType(type).orElseThrow(),
                         ResponseFormat.OBJECT,
                         ObjectRenderer.IncludeObject.NONE,
                         Instant.EPOCH)

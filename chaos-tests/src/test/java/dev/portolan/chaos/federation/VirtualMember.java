@@ -60,6 +60,7 @@ final class VirtualMember {
     final ClusterName name;
     final InMemoryStore store;
     final VirtualApi api;
+    final KindCatalog kinds;
 
     /** This member's part of the round-trip time to each peer. */
     int latencyMillis = 5;
@@ -92,7 +93,7 @@ final class VirtualMember {
                         clock.instant().minusSeconds(number));
         store = cluster.store;
         changes = new ChangeCursor(store::state);
-        var kinds = new KindCatalog(KindRegistry.member(), store);
+        kinds = new KindCatalog(KindRegistry.member(), store);
         var verbs =
                 new VerbDispatcher(
                         store,

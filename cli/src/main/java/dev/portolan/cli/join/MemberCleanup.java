@@ -2,6 +2,7 @@ package dev.portolan.cli.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.ClaimRetention;
 
 import java.time.Duration;
 import java.util.List;
@@ -144,22 +146,28 @@ public record MemberCleanup(
     }
 
     /**
-     * Detaches a StatefulSet's volume claims, so that the garbage collector does not delete them
-     * with it.
+     * Detaches the volume claims of a StatefulSet or a custom resource, so that the garbage
+     * collector does not delete them with it.
      */
     private void retainClaims(ResourceKey key, Document object) {
-        if (!key.type().equals(ResourceType.STATEFUL_SETS)) {
+        if (key.type().equals(ResourceType.STATEFUL_SETS)) {
+            cluster.patch(
+                    key,
+                    patch ->
+                            patch.withObject("/spec/persistentVolumeClaimRetentionPolicy")
+                                    .put("whenDeleted", "Retain"));
+        } else if (KindRegistry.member().byType(key.type()).isPresent()) {
             return;
         }
-        cluster.patch(
-                key,
-                patch ->
-                        patch.withObject("/spec/persistentVolumeClaimRetentionPolicy")
-                                .put("whenDeleted", "Retain"));
+        Set<String> owners =
+                ClaimRetention.claimOwners(
+                        object,
+                        cluster.connection()
+                                .list(ResourceType.STATEFUL_SETS, key.namespace(), Map.of()));
         for (Document claim :
                 cluster.connection().list(ResourceType.VOLUME_CLAIMS, key.namespace(), Map.of())) {
             if (claim.items("metadata", "ownerReferences").stream()
-                    .anyMatch(owner -> owner.path("uid").asText().equals(object.uid()))) {
+                    .anyMatch(owner -> owners.contains(owner.path("uid").asText()))) {
                 List<JsonNode> kept = lastingOwners(claim, owner -> find(owner, claim.namespace()));
                 cluster.patch(
                         ClusterClient.keyOf(claim),

@@ -59,6 +59,7 @@ public record MemberUnjoin(
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verifyIdentity(client, member));
             volumes().check(cluster, force);
+            member.filter(_ -> !orphan && !force).ifPresent(MemberUnjoin::requireNoStrays);
             beforeChanges.run();
             if (member.isPresent() && !orphan && !force) {
                 evacuate(member.get(), cluster.isPresent(), evacuation);
@@ -68,6 +69,17 @@ public record MemberUnjoin(
             return cluster.isPresent() && admin.isPresent();
         } finally {
             stored.ifPresent(ClusterClient::close);
+        }
+    }
+
+    /** No drain moves a stray, so the cleanup would delete what may be its only copy. */
+    static void requireNoStrays(MemberCluster member) {
+        if (member.status().strays().stream().anyMatch(stray -> !stray.key().type().holdsData())) {
+            throw new ClientException(
+                    member.name()
+                            + " has copies that no drain moves; see `portolan strays`. Take them"
+                            + " over, keep them with --orphan, or delete them with --force. Nothing"
+                            + " was changed.");
         }
     }
 

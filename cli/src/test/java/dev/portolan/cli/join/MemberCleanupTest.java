@@ -1,8 +1,14 @@
 package dev.portolan.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.StrayCopy;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +43,20 @@ class MemberCleanupTest {
 
     private static Document object(String metadata) {
         return Document.parse(("{'metadata': {" + metadata + "}}").replace('\'', '"'));
+    }
+
+    @Test
+    void aStrayWorkloadStopsAnUnjoinAndAStrayClaimDoesNot() {
+        MemberUnjoin.requireNoStrays(withStray("persistentvolumeclaims"));
+        assertThatThrownBy(() -> MemberUnjoin.requireNoStrays(withStray("deployments.apps")))
+                .hasMessageContaining("--orphan");
+    }
+
+    private static MemberCluster withStray(String resource) {
+        var stray = new StrayCopy(new TemplateRef(resource, "shop", "web", "uid"), false);
+        return MemberCluster.read(
+                MemberClusterFixture.aCluster("fra")
+                        .document()
+                        .edit(root -> root.withArray("/status/strays").add(Json.tree(stray))));
     }
 }

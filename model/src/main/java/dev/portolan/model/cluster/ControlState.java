@@ -146,9 +146,9 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
     /**
      * A member's reason against a resume.
      *
-     * @param application the ProtectedApplication that it concerns, or an empty string
+     * @param object the ProtectedApplication or copy that it concerns, or an empty string
      */
-    public record Blocker(ClusterName member, Reason reason, String application) {
+    public record Blocker(ClusterName member, Reason reason, String object) {
         /** The kinds of blocker. */
         public enum Reason {
             OtherLeader("sees the live leader of another control cluster"),
@@ -160,7 +160,8 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             UnknownLocation("backs %s up to an unknown BackupLocation; apply that again"),
             Unsigned("reports a role in %s that this federation has not signed"),
             PrimaryUnconfirmed("does not confirm the primary of %s, so a resume may lose writes"),
-            PrimaryNotPlaced("is the primary of %s, whose workload is not placed there");
+            PrimaryNotPlaced("is the primary of %s, whose workload is not placed there"),
+            EndangersData("has a newer %s, whose rollback can delete data; apply its manifest");
 
             private final String text;
 
@@ -174,7 +175,7 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
         }
 
         public String describe() {
-            return member + " " + reason.text.formatted(application);
+            return member + " " + reason.text.formatted(object);
         }
     }
 

@@ -40,6 +40,13 @@ public record GroupName(Namespace namespace, String application, String group)
         return group.contains(".");
     }
 
+    /** Returns the argument of {@link #forPod} that has made this name. */
+    public int podIndex() {
+        return belongsToFurtherPod()
+                ? Integer.parseInt(group.substring(group.lastIndexOf('.') + 1))
+                : 0;
+    }
+
     @Override
     public int compareTo(GroupName other) {
         return toString().compareTo(other.toString());

@@ -11,6 +11,9 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no
@@ -35,8 +38,14 @@ public final class ClaimRetention {
                 && copy.at("spec", "replicas").asInt(1) == 0;
     }
 
-    /** Returns true for a StatefulSet whose claims must outlive it. */
-    static boolean retainsClaims(ResourceKey key, Document object) {
+    /**
+     * Returns true if a copy's claims must outlive it. A custom resource gives them up only with
+     * its template.
+     */
+    static boolean retainsClaims(ResourceKey key, Document object, DesiredState state) {
+        if (state.customKinds().containsKey(key.type())) {
+            return state.templateExists(key);
+        }
         return key.type().equals(ResourceType.STATEFUL_SETS)
                 && !object.items("spec", "volumeClaimTemplates").isEmpty()
                 && !deletesClaims(object);
@@ -72,12 +81,27 @@ public final class ClaimRetention {
                         .orElse(false);
     }
 
-    /** Returns the merge patch that ends a copy's ownership of a claim, if it is an owner. */
-    static Optional<Document> release(Document claim, Document copy) {
+    /** Returns the UIDs of a copy and of the StatefulSets that an operator has made for it. */
+    public static Set<String> claimOwners(Document copy, List<Document> statefulSets) {
+        return Stream.concat(
+                        Stream.of(copy),
+                        statefulSets.stream()
+                                .filter(set ->
+                                        set.at("metadata", "ownerReferences")
+                                                .findValuesAsText("uid")
+                                                .contains(copy.uid())))
+                .map(Document::uid)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the merge patch that ends the ownership of a claim by some UIDs, if any is an owner.
+     */
+    static Optional<Document> release(Document claim, Set<String> uids) {
         List<JsonNode> owners = claim.items("metadata", "ownerReferences");
         List<JsonNode> others =
                 owners.stream()
-                        .filter(owner -> !owner.path("uid").asText().equals(copy.uid()))
+                        .filter(owner -> !uids.contains(owner.path("uid").asText()))
                         .toList();
         return others.size() == owners.size()
                 ? Optional.empty()

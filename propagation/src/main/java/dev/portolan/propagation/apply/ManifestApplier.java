@@ -21,6 +21,7 @@ import org.slf4j.event.Level;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -140,17 +141,21 @@ public record ManifestApplier(
             gate.deleteAndOrphan(key, delete.cause(), guard);
         } else {
             Optional.ofNullable(context.liveObjects().get(key))
-                    .filter(copy -> ClaimRetention.retainsClaims(key, copy))
+                    .filter(copy -> ClaimRetention.retainsClaims(key, copy, context.desiredState()))
                     .ifPresent(copy -> releaseClaims(copy, connection));
             gate.delete(key, delete.cause(), guard);
         }
     }
 
     private void releaseClaims(Document copy, MemberConnection connection) {
+        Set<String> owners =
+                ClaimRetention.claimOwners(
+                        copy,
+                        connection.list(ResourceType.STATEFUL_SETS, copy.namespace(), Map.of()));
         for (Document claim :
                 connection.list(ResourceType.VOLUME_CLAIMS, copy.namespace(), Map.of())) {
             var key = new ResourceKey(ResourceType.VOLUME_CLAIMS, claim.namespace(), claim.name());
-            ClaimRetention.release(claim, copy)
+            ClaimRetention.release(claim, owners)
                     .ifPresent(patch ->
                             connection.patch(
                                     key, patch, requireTerm(), MemberConnection.WriteGuard.NONE));

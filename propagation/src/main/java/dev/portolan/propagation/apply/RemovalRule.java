@@ -10,7 +10,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.model.workload.OrphanFinalizer;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.imports.ImportNames;
 
@@ -159,20 +159,15 @@ final class RemovalRule {
 
     /**
      * A template that is deleted with {@code --cascade=orphan} stays until its copies have gone.
-     * One that becomes a reservation keeps its Placement.
      */
     private static Optional<RemovalCause> ofTemplate(
             ResourceKey key, Document copy, ApplyContext context) {
-        TemplateRef source = ManagedMetadata.templateOf(key, copy);
-        Optional<StoredObject> template =
-                context.desiredState()
-                        .templates()
-                        .apply(key)
-                        .filter(found -> TemplateRef.of(found).equals(source));
-        return context.desiredState().orphansPods(key)
-                ? template.map(Reason.Deleted::of)
-                : template.filter(_ -> !key.type().holdsData())
-                        .flatMap(found -> ReservationAnnotation.expiry(found.content()))
-                        .map(_ -> Reason.Withdrawn.of(source));
+        return context.desiredState()
+                .templates()
+                .apply(key)
+                .filter(OrphanFinalizer::isPending)
+                .filter(found ->
+                        TemplateRef.of(found).equals(ManagedMetadata.templateOf(key, copy)))
+                .map(Reason.Deleted::of);
     }
 }

@@ -22,6 +22,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.propagation.apply.StorageClassMap;
 import dev.portolan.propagation.apply.TemplateSanitizer;
 
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Turns a member's copy back into a template. Pure. */
 public final class CopyTemplate {
@@ -54,14 +56,9 @@ public final class CopyTemplate {
         if (stale == null) {
             return Optional.of("has been created meanwhile");
         }
-        // The revision is of no use here, because a change of the status raises it.
-        for (JsonNode entry : template.items("metadata", "managedFields")) {
-            String time = entry.path("time").asText();
-            if (stale.since().filter(since -> time.compareTo(since.toString()) >= 0).isPresent()
-                    && !entry.path("subresource").asText().equals("status")
-                    && !entry.path("manager").asText().equals(TemplateWriter.FIELD_MANAGER)) {
-                return Optional.of("was edited during the pause");
-            }
+        if (writersDuring(stale, template)
+                .anyMatch(writer -> !writer.equals(TemplateWriter.FIELD_MANAGER))) {
+            return Optional.of("was edited during the pause");
         }
         long knownTerm =
                 control.status().leaders().stream()
@@ -72,6 +69,21 @@ public final class CopyTemplate {
                         stale.cause() == ControlState.Cause.Restored
                                 && term.value() - knownTerm > ResumeReconciler.TERM_LEAD / 2)
                 .map(_ -> "may have been rolled back by an earlier restore");
+    }
+
+    /**
+     * Returns the field managers that have changed a template. Its revision also counts the status.
+     */
+    static Stream<String> writersDuring(ControlState.Stale stale, Document template) {
+        return template.items("metadata", "managedFields").stream()
+                .filter(entry ->
+                        stale.since().isPresent()
+                                && entry.path("time")
+                                                .asText()
+                                                .compareTo(stale.since().get().toString())
+                                        >= 0
+                                && !entry.path("subresource").asText().equals("status"))
+                .map(entry -> entry.path("manager").asText());
     }
 
     /**
@@ -91,6 +103,15 @@ public final class CopyTemplate {
         return Optional.of(
                         "could grant rights or act beyond its namespace; apply its manifest again")
                 .filter(_ -> actsHere);
+    }
+
+    /** Refuses a template whose controller, such as a KubeFed object, would undo the change. */
+    static Optional<String> reasonToRefuse(Document template) {
+        return template.items("metadata", "ownerReferences").stream()
+                .filter(owner -> owner.path("controller").asBoolean())
+                .findAny()
+                .map(owner ->
+                        "is made from a " + owner.path("kind").asText() + "; apply that again");
     }
 
     /**
@@ -178,6 +199,7 @@ public final class CopyTemplate {
                         Maps.filterKeys(
                                 template.annotations(), name -> !propagated.containsKey(name)))
                 .forEach(root.withObject("/metadata/annotations")::put);
+        root.withObject("/metadata/annotations").remove(ReservationAnnotation.UNTIL_ANNOTATION);
         if (root.get("spec") instanceof ObjectNode spec
                 && Set.of("StatefulSet", "PersistentVolumeClaim").contains(template.kind())) {
             List<String> kept = List.of("ordinals", "volumeClaimTemplates", "storageClassName");

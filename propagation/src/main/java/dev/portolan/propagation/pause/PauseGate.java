@@ -76,8 +76,7 @@ public final class PauseGate implements WriteAuthority {
                 blocker ->
                         blocker.suggestsLeader()
                                 || blocker.reason() == Blocker.Reason.NotJoined
-                                || (blocker.member().equals(member)
-                                        && blocker.application().isEmpty());
+                                || (blocker.member().equals(member) && blocker.object().isEmpty());
         return control.status().preview().isPresent()
                 && control.blockers().stream().noneMatch(objects);
     }

@@ -7,10 +7,13 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Action;
+import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Change;
+import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ApplyContext;
 import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.CopyPlan;
@@ -45,6 +48,7 @@ final class ResumePreview {
         PropagationControls controls = snapshot.controls().withSuspendedMembers(suspended);
         Instant now = leader.clock().instant();
         List<Change> changes = new ArrayList<>();
+        List<Blocker> blockers = new ArrayList<>();
         for (FederationSnapshot.Member member : snapshot.members().values()) {
             ClusterName name = member.cluster().name();
             MemberView view = leader.views().view(name);
@@ -67,14 +71,19 @@ final class ResumePreview {
             Set<ResourceKey> placed = snapshot.intents().byMember().get(name);
             for (ResourceKey key : Sets.union(placed, view.managedObjects().keySet())) {
                 CopyPlan plan = planner.plan(key, CopyState.EMPTY, context, Set.of(), now).plan();
-                actionOf(key, plan, context)
-                        .ifPresent(action -> changes.add(new Change(action, key.toString(), name)));
+                Optional<Action> action = actionOf(key, plan, context);
+                action.ifPresent(found -> changes.add(new Change(found, key.toString(), name)));
+                if (action.equals(Optional.of(Action.RollBack))
+                        && writersDuringPause(key, context).isEmpty()
+                        && endangersData(plan.apply().orElseThrow(), context)) {
+                    blockers.add(new Blocker(name, Blocker.Reason.EndangersData, key.toString()));
+                }
             }
         }
         changes.sort(Comparator.comparing(Change::action).thenComparing(Change::object));
         int listed = Math.min(changes.size(), MAX_LISTED);
         return new ControlState.Preview(
-                List.of(), changes.subList(0, listed), changes.size() - listed);
+                blockers, changes.subList(0, listed), changes.size() - listed);
     }
 
     private static Optional<Action> actionOf(ResourceKey key, CopyPlan plan, ApplyContext context) {
@@ -91,14 +100,52 @@ final class ResumePreview {
         if (plan.writes()) {
             return Optional.of(
                     CopyTemplate.isNewer(copy, context.desiredState().control())
+                                    && !writersDuringPause(key, context)
+                                            .equals(List.of(TemplateWriter.FIELD_MANAGER))
                             ? Action.RollBack
                             : Action.Update);
         }
         return Optional.of(Action.LeaveAlone)
                 .filter(_ ->
                         !ManagedMetadata.isShared(key)
+                                && !context.desiredState().isPrerequisite(key, context.member())
                                 && !context.desiredState()
                                         .membersOf(key)
                                         .contains(context.member()));
+    }
+
+    private static List<String> writersDuringPause(ResourceKey key, ApplyContext context) {
+        ControlState.Stale stale = context.desiredState().control().status().stale().orElseThrow();
+        return context.desiredState().templates().apply(key).stream()
+                .flatMap(template -> CopyTemplate.writersDuring(stale, template.content()))
+                .toList();
+    }
+
+    /**
+     * Returns true if something in the member may answer a rollback by deleting data: the
+     * provisioner of a released volume, the API server that prunes fields, an autoscaler's
+     * StatefulSet, or an operator.
+     */
+    private static boolean endangersData(CopyPlan.Apply rollback, ApplyContext context) {
+        ResourceKey key = rollback.key();
+        Document body = rollback.body();
+        if (key.type().equals(ResourceType.VOLUMES)) {
+            return body.text("spec", "persistentVolumeReclaimPolicy").equals("Delete");
+        }
+        if (key.type().equals(ResourceType.AUTOSCALERS)) {
+            Document target =
+                    context.liveObjects()
+                            .get(
+                                    new ResourceKey(
+                                            ResourceType.STATEFUL_SETS,
+                                            key.namespace(),
+                                            body.text("spec", "scaleTargetRef", "name")));
+            return target != null
+                    && target.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
+                            .equals("Delete");
+        }
+        return key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)
+                || (context.desiredState().customKinds().containsKey(key.type())
+                        && !context.cluster().status().claimsIn(key.namespace()).isEmpty());
     }
 }

@@ -116,15 +116,14 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
     }
 
     private ControlState decide(ControlState control, FederationSnapshot snapshot) {
-        List<Blocker> blockers = control.isStale() ? blockers(snapshot) : List.of();
-        List<Blocker> listed = blockers.stream().limit(ResumePreview.MAX_LISTED).toList();
+
         Preview last = control.status().preview().orElse(Preview.EMPTY);
         // Planning every copy is costly, so it needs a request.
         boolean plans = control.spec().preview() || (control.isStale() && !control.spec().paused());
-        Optional<Preview> preview =
-                control.cause()
-                        .map(_ -> plans ? ResumePreview.of(leader, snapshot) : last)
-                        .map(found -> found.withBlockers(listed));
+        Preview planned = plans && control.isPaused() ? ResumePreview.of(leader, snapshot) : last;
+        List<Blocker> blockers = control.isStale() ? blockers(snapshot, planned) : List.of();
+        List<Blocker> listed = blockers.stream().limit(ResumePreview.MAX_LISTED).toList();
+        Optional<Preview> preview = control.cause().map(_ -> planned.withBlockers(listed));
         var shown =
                 new ControlState(
                         control.spec().withPreview(false),
@@ -150,7 +149,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         // A request that stayed open would let a rehearsal take over in production's next outage.
         Duration patience = leader.options().heartbeatTimeout().multipliedBy(3);
         boolean isRefused =
-                reasons.contains(Reason.OtherLeader) || waiting.elapsed().compareTo(patience) > 0;
+                reasons.contains(Reason.OtherLeader)
+                        || reasons.contains(Reason.EndangersData)
+                        || waiting.elapsed().compareTo(patience) > 0;
         return isRefused ? shown.withSpec(ControlState.Spec.RUNNING.withPaused(true)) : shown;
     }
 
@@ -206,7 +207,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         return members.cached(member, ResourceType.VOLUME_GROUPS);
     }
 
-    private List<Blocker> blockers(FederationSnapshot snapshot) {
+    private List<Blocker> blockers(FederationSnapshot snapshot, Preview planned) {
         List<Blocker> blockers = new ArrayList<>();
         Set<ClusterName> names = snapshot.members().keySet();
         for (ClusterName name : names) {
@@ -233,6 +234,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
             objections(key, reports.get(key), snapshot)
                     .forEach((member, reason) -> blockers.add(new Blocker(member, reason, name)));
         }
+        planned.blockers().stream()
+                .filter(blocker -> blocker.reason() == Reason.EndangersData)
+                .forEach(blockers::add);
         return blockers;
     }
 

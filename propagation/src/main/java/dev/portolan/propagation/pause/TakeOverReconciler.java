@@ -136,6 +136,15 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         if (newer.isEmpty() || ManagedMetadata.isShared(key)) {
             return Optional.empty();
         }
+        Optional<String> refusal =
+                CopyTemplate.reasonToRefuse(key)
+                        .or(() ->
+                                find(key)
+                                        .map(StoredObject::content)
+                                        .flatMap(CopyTemplate::reasonToRefuse));
+        if (refusal.isPresent()) {
+            return refusal;
+        }
         if (!isNew && !isNamed) {
             Set<ClusterName> placed = snapshot.intents().membersOf(key);
             boolean countsReplicas = !Collections.disjoint(newer.keySet(), placed);
@@ -166,8 +175,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                     "has only copies that overrides have changed; apply its manifest again");
         }
         try {
-            return CopyTemplate.reasonToRefuse(key)
-                    .or(() -> write(key, isNamed, source.get(), copies.values(), snapshot));
+            return write(key, isNamed, source.get(), copies.values(), snapshot);
         } catch (MemberException | DocumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

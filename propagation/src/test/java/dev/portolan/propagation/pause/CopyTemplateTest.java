@@ -53,4 +53,16 @@ class CopyTemplateTest {
                                 ResourceKey.of(ResourceType.MUTATING_WEBHOOKS, "a")))
                 .allMatch(key -> CopyTemplate.reasonToRefuse(key).isPresent());
     }
+
+    @Test
+    void refusesATemplateThatItsControllerWouldRestore() {
+        Document template =
+                Document.parse(
+                        """
+                        {"metadata": {"ownerReferences": [{"kind": "FederatedDeployment", "controller": true}]}}
+                        """);
+
+        assertThat(CopyTemplate.reasonToRefuse(template))
+                .contains("is made from a FederatedDeployment; apply that again");
+    }
 }

@@ -3,6 +3,8 @@ package dev.portolan.replication.controller;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.RemovalCause;
@@ -14,8 +16,14 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.BackupCredentials;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.GroupReport;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationViewReader;
 
@@ -54,12 +62,50 @@ record ReleasedGroupSweeper(
             return ReconcileResult.DONE;
         }
         ClusterName name = member.get().name();
+        if (!ControlState.in(ports.store()).isPaused()) {
+            GroupReport.in(ports.members(), List.of(name))
+                    .filter(this::isRolledBack)
+                    .forEach(this::release);
+        }
         if (member.get().hasBeenReadyFor(readyFor, ports.clock().instant())
                 && ports.members().isConnected(name)
                 && ports.members().mayHave(name, ResourceType.VOLUME_GROUPS, this::isReleased)) {
             sweep(name);
         }
         return ReconcileResult.after(interval);
+    }
+
+    /**
+     * Returns true for the group of a pod that the workload lacks, and that only a lost state may
+     * have protected.
+     */
+    private boolean isRolledBack(GroupReport report) {
+        return report.name().belongsToFurtherPod()
+                && ports.get(VolumeGroup.leaseKey(report.name())).isEmpty()
+                && report.isSignedBy(FederationKey.in(ports.store()))
+                && ports.get(report.application())
+                        .flatMap(stored ->
+                                ports.get(
+                                        ProtectedApplication.read(stored.content()).workloadKey()))
+                        .map(workload -> workload.content().at("spec", "replicas").asInt(1))
+                        .filter(replicas -> replicas > 0 && replicas <= report.name().podIndex())
+                        .isPresent();
+    }
+
+    /** Records the end of the group in an epoch above the member's, unless the log protects it. */
+    private void release(GroupReport report) {
+        Optional<Grant> grant = ports.epochs().current(report.name());
+        if (!grant.map(Grant::isReleased).orElse(true)) {
+            return;
+        }
+        ClusterName primary = report.group().spec().primary().orElse(report.member());
+        var cause = new GrantCause.Release("a restore has scaled the workload down");
+        Epoch epoch = grant.map(Grant::epoch).orElse(Epoch.NONE);
+        while (epoch.compareTo(report.epoch()) <= 0
+                && ports.epochs().raise(report.name(), epoch, primary, Generation.NONE, cause, term)
+                        instanceof EpochStore.Raised) {
+            epoch = epoch.next();
+        }
     }
 
     private void sweep(ClusterName member) {

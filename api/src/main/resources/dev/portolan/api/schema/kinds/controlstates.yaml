@@ -60,8 +60,8 @@ spec:
                         required: [member, reason]
                         properties:
                           member: {type: string, description: The member cluster.}
-                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, UnknownLocation, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced], description: The kind of blocker.}
-                          application: {type: string, description: The ProtectedApplication that it concerns.}
+                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, UnknownLocation, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced, EndangersData], description: The kind of blocker.}
+                          object: {type: string, description: The ProtectedApplication or copy that it concerns.}
                     changes:
                       type: array
                       description: "Up to 500 effects on copies as of the last request, the most disruptive first."

@@ -12,6 +12,7 @@ import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -84,13 +85,23 @@ final class FederatedSync {
         if (translation.policy().isPresent()) {
             return place(translation, translation.policy().get());
         }
-        return FederatedObject.lacksFederatedNamespace(owner, context)
-                ? remove(
-                        orphans,
-                        () -> Authorship.of(owner),
+        if (FederatedObject.lacksFederatedNamespace(owner, context)) {
+            return remove(
+                    orphans,
+                    () -> Authorship.of(owner),
+                    Propagation.of(
+                            "NamespaceNotFederated", "the namespace has no FederatedNamespace"));
+        }
+        return natives.owned().stream().anyMatch(FederatedSync::hasData)
+                ? unchanged(
                         Propagation.of(
-                                "NamespaceNotFederated", "the namespace has no FederatedNamespace"))
+                                "KeptWithData",
+                                "no member matches, so it stays with its data until you delete it"))
                 : remove(false, () -> Authorship.of(owner), Propagation.NOWHERE);
+    }
+
+    private static boolean hasData(StoredObject template) {
+        return template.key().type().holdsData() || OverrideTarget.mountsClaims(template.content());
     }
 
     private Result place(Translation translation, Document policy) {

@@ -153,6 +153,7 @@ public final class KubeFedAdmission implements TranslationAdmission {
         if (write.type().equals(KubeFedNames.CLUSTERS)) {
             natives.conflict(translation)
                     .ifPresentOrElse(warnings, () -> natives.write(translation.objects(), caller));
+            natives.warnings().forEach(warnings);
         } else if (write.type().equals(KubeFedNames.TYPE_CONFIGS)) {
             if (!object.namespace().equals(KubeFedNames.SYSTEM_NAMESPACE)) {
                 warnings.accept(

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
 
@@ -240,5 +243,40 @@ class KubeFedAdmissionIT extends KubeFedFixture {
         assertThatThrownBy(() -> scales.update(scale, 5))
                 .isInstanceOf(ScaleClient.ScaleException.class)
                 .hasMessageContaining("FederatedDeployment a");
+    }
+
+    @Test
+    void warnsOfTheWorkloadsThatALabelOfAClusterRemoves() {
+        String cluster = CORE + "kubefedclusters/a";
+        api.expect(201, "root", "POST", CORE + "kubefedclusters", cluster("a"));
+        api.expect(200, "root", "PATCH", cluster, "{'metadata': {'labels': {'tier': 'gold'}}}");
+        awaitField(PORTOLAN + "memberclusters/a", "/metadata/labels", "{'tier':'gold'}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                FEDERATED + "federateddeployments",
+                federated("a", PODS).replace("{}", "{'matchLabels': {'tier': 'gold'}}"));
+        awaitCode(DEPLOYMENT, 200);
+        awaitCode(POLICIES + "federateddeployment-a", 200);
+        Document placement =
+                Document.parse(
+                        """
+                        {"metadata": {"namespace": "default", "name": "a-deployment"},
+                         "spec": {"workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"},
+                           "policy": "PlacementPolicy default/federateddeployment-a", "replicas": 1,
+                           "request": {"pods": "1"}, "clusters": [{"cluster": "a", "replicas": 1}]}}
+                        """);
+        api.store().write(Write.create(Placement.read(placement).key(), placement));
+
+        assertThat(
+                        api.expect(
+                                        200,
+                                        "root",
+                                        "PATCH",
+                                        cluster + "?dryRun=All",
+                                        "{'metadata': {'labels': null}}")
+                                .warnings())
+                .anyMatch(warning -> warning.contains("1 workload"));
     }
 }

@@ -220,4 +220,45 @@ class KubeFedObjectsIT extends KubeFedFixture {
         assertThat(api.get(PORTOLAN + "memberclusters/a").json().items("spec", "taints"))
                 .hasSize(1);
     }
+
+    @Test
+    void keepsAClaimWhosePlacementMatchesNoMember() {
+        String claim = "/api/v1/namespaces/default/persistentvolumeclaims/a";
+        api.expect(
+                201,
+                "root",
+                "POST",
+                CORE + "federatedtypeconfigs",
+                """
+                {'metadata': {'name': 'persistentvolumeclaims'}, 'spec': {'propagation': 'Enabled',
+                 'targetType': {'version': 'v1', 'kind': 'PersistentVolumeClaim', 'pluralName': 'persistentvolumeclaims', 'scope': 'Namespaced'},
+                 'federatedType': {'group': 'types.kubefed.io', 'version': 'v1beta1', 'kind': 'FederatedPersistentVolumeClaim',
+                   'pluralName': 'federatedpersistentvolumeclaims', 'scope': 'Namespaced'}}}
+                """);
+        String claims = FEDERATED + "federatedpersistentvolumeclaims";
+        awaitCode(claims, 200);
+        api.expect(
+                201,
+                "root",
+                "POST",
+                claims,
+                federated(
+                        "a",
+                        """
+                        'template': {'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}
+                        """));
+        awaitCode(claim, 200);
+
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                FEDERATED + "federatednamespaces/default",
+                "{'spec': {'placement': {'clusters': []}}}");
+        awaitField(claims + "/a", "/status/conditions/0/reason", "'KeptWithData'");
+        assertThat(api.get(claim).code()).isEqualTo(200);
+
+        api.expect(200, "root", "DELETE", claims + "/a", "");
+        awaitCode(claim, 404);
+    }
 }

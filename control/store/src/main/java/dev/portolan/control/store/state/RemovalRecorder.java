@@ -21,6 +21,7 @@ import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Instant;
@@ -71,6 +72,13 @@ final class RemovalRecorder {
             recorder.onOperation(before, after);
         } else if (after.isEmpty()) {
             recorder.onDeleted(before);
+        } else if (isReservation(after.get()) && !isReservation(before.content())) {
+            recorder.placementOf(before)
+                    .ifPresent(placement ->
+                            recorder.record(
+                                    Optional.of(before),
+                                    placement.members(),
+                                    Reason.Withdrawn.of(before)));
         }
         if (PlacementPolicy.isType(type)
                 && after.filter(next -> hasSameSelectors(before.content(), next)).isEmpty()) {
@@ -128,11 +136,30 @@ final class RemovalRecorder {
         }
         updateByName(key, known -> known.withOnDelete(KeepRule.settingOf(object)));
         if (PlaceableObjects.canBePlaced(key)) {
-            state.get(Placement.key(WorkloadRef.of(object)))
-                    .flatMap(placement -> read(placement.content()))
-                    .ifPresent(placement -> recordKeeping(placement, key, placement.objects(key)));
-            recordDeletion(TemplateRef.of(object), object);
+            Optional<Placement> placement = placementOf(object);
+            placement.ifPresent(found -> recordKeeping(found, key, found.objects(key)));
+            if (placement.filter(found -> hasNoCopies(object, found)).isEmpty()) {
+                recordDeletion(TemplateRef.of(object), object);
+            }
         }
+    }
+
+    private Optional<Placement> placementOf(StoredObject template) {
+        return state.get(Placement.key(WorkloadRef.of(template)))
+                .flatMap(placement -> read(placement.content()));
+    }
+
+    private static boolean isReservation(Document template) {
+        return ReservationAnnotation.expiry(template).isPresent();
+    }
+
+    /**
+     * The end of a reservation is no cause: a state that a restore has lost may have started it.
+     */
+    private boolean hasNoCopies(StoredObject template, Placement placement) {
+        return isReservation(template.content())
+                && placement.spec().request().pods() > 0
+                && state.get(Removal.key(TemplateRef.of(template))).isEmpty();
     }
 
     private void recordDeletion(TemplateRef template, StoredObject object) {
@@ -278,7 +305,7 @@ final class RemovalRecorder {
             Optional<StoredObject> template,
             List<ClusterName> members,
             RemovalCause cause) {
-        record(template, members, cause);
+        record(template.filter(found -> !hasNoCopies(found, placement)), members, cause);
         for (Placement.Dependency dependency : placement.spec().dependencies()) {
             record(
                     state.get(dependency.key(placement.namespace())),
