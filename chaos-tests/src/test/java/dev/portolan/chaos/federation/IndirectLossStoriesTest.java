@@ -165,7 +165,8 @@ final class IndirectLossStoriesTest {
         federation.operator.send(
                 "POST",
                 DATABASES,
-                Document.wrap(ObjectSkeleton.of("example.org/v1", "Database", DATABASE)));
+                Document.wrap(ObjectSkeleton.of("example.org/v1", "Database", DATABASE))
+                        .edit(root -> root.withObject("/metadata/labels").put("app", "db")));
         federation.play(WATCH);
         String uid = alpha.get(DATABASE).orElseThrow().content().uid();
         alpha.put(
