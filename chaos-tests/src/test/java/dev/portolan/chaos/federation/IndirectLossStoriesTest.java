@@ -67,8 +67,9 @@ final class IndirectLossStoriesTest {
                 new Act.Apply("queue"),
                 new Act.Wait(60),
                 new Act.Restore(0),
-                new Act.Resume(),
                 WATCH);
+        assertThat(federation.operator.get(queue)).isPresent();
+        federation.play(new Act.Resume(), WATCH);
 
         assertThat(federation.operator.get(queue)).isEmpty();
         assertThat(LossChecks.runningPods(federation.members, "queue")).isEqualTo(2);
@@ -188,7 +189,12 @@ final class IndirectLossStoriesTest {
         apply(older);
         federation.play(new Act.BackUp());
         apply(newer);
-        federation.play(new Act.Restore(0), new Act.Resume());
+        ResourceKey key = Manifests.keyOf(KubectlApply.read("story", "---\n" + older).getFirst());
+        federation.play(
+                new Act.Restore(0),
+                WATCH,
+                new Act.Edit(key, "/metadata/labels", "{\"seen\": \"yes\"}"),
+                new Act.Resume());
         assertThat(endangered()).isNotEmpty();
 
         apply(newer);

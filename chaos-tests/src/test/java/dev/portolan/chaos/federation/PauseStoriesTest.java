@@ -2,6 +2,7 @@ package dev.portolan.chaos.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.chaos.federation.Act.Apply;
@@ -377,6 +378,63 @@ final class PauseStoriesTest {
 
         assertThat(protection().epoch().value()).isLessThan(9);
         assertThat(protection().reason()).contains("waiting for gamma");
+    }
+
+    @Test
+    void aPauseFailsNoRollout() {
+        federation.play(
+                new Apply("site"),
+                WATCH,
+                new Act.Pause(),
+                Act.setImage("site", "busybox:2"),
+                WATCH,
+                new Resume(),
+                new Wait(15));
+
+        assertThat(
+                        federation
+                                .operator
+                                .get(Manifests.ROLLOUT)
+                                .orElseThrow()
+                                .text("status", "currentWave"))
+                .isEqualTo("production");
+    }
+
+    @Test
+    void aVersionThatIsTakenOverRepeatsNoWave() {
+        federation.play(
+                new Apply("site"),
+                WATCH,
+                new BackUp(),
+                Act.setImage("site", "busybox:2"),
+                WATCH,
+                new Act.ApproveWave(),
+                WATCH);
+        List<StoredObject> pods = gamma.list(ResourceType.PODS);
+
+        federation.play(new Restore(0), new Act.TakeOver(), new Wait(5), new Resume(), WATCH);
+
+        assertThat(control().isPaused()).isFalse();
+        assertThat(gamma.list(ResourceType.PODS)).isEqualTo(pods);
+    }
+
+    @Test
+    void anOutageAtTheTimeOfTheBackupEvictsNothing() {
+        federation.play(
+                new Apply("site"),
+                WATCH,
+                new Outage("gamma", Fault.ISOLATED, 90),
+                new Wait(80),
+                new BackUp(),
+                new Wait(400));
+        ResourceKey placement =
+                new ResourceKey(ResourceType.PLACEMENTS, Manifests.APPS, "site-deployment");
+        JsonNode before = federation.operator.get(placement).orElseThrow().at("spec", "clusters");
+
+        federation.play(new Restore(0), new Wait(1));
+
+        assertThat(federation.operator.get(placement).orElseThrow().at("spec", "clusters"))
+                .isEqualTo(before);
     }
 
     private void exportAndBackUp() {

@@ -19,7 +19,7 @@ import java.util.function.BiPredicate;
  * Finds the fields in which a live object in a member cluster differs from the applied manifest.
  * Fields that the manifest does not set are ignored, and so are its {@link Placeholders}. Pure.
  */
-final class DriftDetector {
+public final class DriftDetector {
 
     /**
      * Paths that differ without drift: objects are read in the member's preferred API version, and
@@ -38,6 +38,12 @@ final class DriftDetector {
     /** Returns the paths that differ, such as {@code spec.replicas}, in a mutable set. */
     static Set<String> differingPaths(Document applied, Document live) {
         return new DriftDetector((_, _) -> true).collectPaths(applied, live);
+    }
+
+    /** Returns true if a live object has every field of a manifest, apart from the metadata. */
+    public static boolean isContainedIn(Document manifest, Document live) {
+        return differingPaths(manifest, live).stream()
+                .allMatch(path -> path.startsWith("metadata."));
     }
 
     /** Returns the paths at which the live object has a value, and a different one. */

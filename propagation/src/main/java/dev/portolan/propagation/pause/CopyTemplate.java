@@ -42,7 +42,7 @@ public final class CopyTemplate {
     private CopyTemplate() {}
 
     /** Returns true if a copy was made from a revision that a stale state lacks. */
-    static boolean isNewer(Document copy, ControlState control) {
+    public static boolean isNewer(Document copy, ControlState control) {
         long revision = ManagedMetadata.revision(copy).orElse(Revision.ZERO).value();
         return control.status()
                 .stale()
@@ -56,8 +56,7 @@ public final class CopyTemplate {
         if (stale == null) {
             return Optional.of("has been created meanwhile");
         }
-        if (writersDuring(stale, template)
-                .anyMatch(writer -> !writer.equals(TemplateWriter.FIELD_MANAGER))) {
+        if (!editsDuring(stale, template).allMatch(CopyTemplate::isOfTakeOver)) {
             return Optional.of("was edited during the pause");
         }
         long knownTerm =
@@ -72,9 +71,9 @@ public final class CopyTemplate {
     }
 
     /**
-     * Returns the field managers that have changed a template. Its revision also counts the status.
+     * Returns the managed fields of the edits of a template. Its revision also counts the status.
      */
-    static Stream<String> writersDuring(ControlState.Stale stale, Document template) {
+    static Stream<JsonNode> editsDuring(ControlState.Stale stale, Document template) {
         return template.items("metadata", "managedFields").stream()
                 .filter(entry ->
                         stale.since().isPresent()
@@ -82,8 +81,11 @@ public final class CopyTemplate {
                                                 .asText()
                                                 .compareTo(stale.since().get().toString())
                                         >= 0
-                                && !entry.path("subresource").asText().equals("status"))
-                .map(entry -> entry.path("manager").asText());
+                                && !entry.path("subresource").asText().equals("status"));
+    }
+
+    static boolean isOfTakeOver(JsonNode managedFields) {
+        return managedFields.path("manager").asText().equals(TemplateWriter.FIELD_MANAGER);
     }
 
     /**

@@ -9,15 +9,16 @@ import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Action;
 import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Change;
-import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ApplyContext;
 import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.ContentPins;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.DriftDetector;
 import dev.portolan.propagation.apply.PropagationControls;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -74,7 +75,6 @@ final class ResumePreview {
                 Optional<Action> action = actionOf(key, plan, context);
                 action.ifPresent(found -> changes.add(new Change(found, key.toString(), name)));
                 if (action.equals(Optional.of(Action.RollBack))
-                        && writersDuringPause(key, context).isEmpty()
                         && endangersData(plan.apply().orElseThrow(), context)) {
                     blockers.add(new Blocker(name, Blocker.Reason.EndangersData, key.toString()));
                 }
@@ -100,8 +100,7 @@ final class ResumePreview {
         if (plan.writes()) {
             return Optional.of(
                     CopyTemplate.isNewer(copy, context.desiredState().control())
-                                    && !writersDuringPause(key, context)
-                                            .equals(List.of(TemplateWriter.FIELD_MANAGER))
+                                    && !isTakenOver(key, context)
                             ? Action.RollBack
                             : Action.Update);
         }
@@ -114,11 +113,17 @@ final class ResumePreview {
                                         .contains(context.member()));
     }
 
-    private static List<String> writersDuringPause(ResourceKey key, ApplyContext context) {
+    /** A staged rollout may still give the member an older version. */
+    private static boolean isTakenOver(ResourceKey key, ApplyContext context) {
         ControlState.Stale stale = context.desiredState().control().status().stale().orElseThrow();
         return context.desiredState().templates().apply(key).stream()
-                .flatMap(template -> CopyTemplate.writersDuring(stale, template.content()))
-                .toList();
+                        .flatMap(template -> CopyTemplate.editsDuring(stale, template.content()))
+                        .anyMatch(CopyTemplate::isOfTakeOver)
+                && context.desiredState()
+                        .byKey()
+                        .find(key)
+                        .filter(desired -> desired.pins().equals(ContentPins.NONE))
+                        .isPresent();
     }
 
     /**
@@ -129,8 +134,13 @@ final class ResumePreview {
     private static boolean endangersData(CopyPlan.Apply rollback, ApplyContext context) {
         ResourceKey key = rollback.key();
         Document body = rollback.body();
+        Document copy = rollback.cached().orElseThrow();
+        if (body.at("spec").equals(copy.at("spec")) || rollback.verb() != CopyPlan.Verb.APPLY) {
+            return false;
+        }
         if (key.type().equals(ResourceType.VOLUMES)) {
-            return body.text("spec", "persistentVolumeReclaimPolicy").equals("Delete");
+            return body.text("spec", "persistentVolumeReclaimPolicy").equals("Delete")
+                    && !DriftDetector.isContainedIn(body, copy);
         }
         if (key.type().equals(ResourceType.AUTOSCALERS)) {
             Document target =
@@ -141,6 +151,7 @@ final class ResumePreview {
                                             key.namespace(),
                                             body.text("spec", "scaleTargetRef", "name")));
             return target != null
+                    && !DriftDetector.isContainedIn(body, copy)
                     && target.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                             .equals("Delete");
         }

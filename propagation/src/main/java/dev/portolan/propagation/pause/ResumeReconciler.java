@@ -34,6 +34,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
+import dev.portolan.propagation.observe.MemberView;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,7 +200,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
 
     private boolean isListed(ClusterName name, FederationSnapshot snapshot) {
         MemberCluster member = snapshot.members().find(name).orElseThrow().cluster();
-        return leader.views().view(name).observed()
+        MemberView view = leader.views().view(name);
+        return view.observed()
+                && TakeOverReconciler.isListed(view, snapshot)
                 && (member.lacksApi(VolumeGroup.API) || volumeGroupsIn(name).isPresent());
     }
 

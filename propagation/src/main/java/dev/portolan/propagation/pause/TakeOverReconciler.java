@@ -112,7 +112,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
     }
 
     /** A member counts as observed before the lists of these types have arrived. */
-    private static boolean isListed(MemberView view, FederationSnapshot snapshot) {
+    static boolean isListed(MemberView view, FederationSnapshot snapshot) {
         Set<ResourceType> answered =
                 Sets.union(view.facts().syncedTypes(), view.facts().unwatchableTypes().keySet());
         return answered.containsAll(snapshot.intents().types())

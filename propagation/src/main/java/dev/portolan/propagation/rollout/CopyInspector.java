@@ -14,6 +14,7 @@ import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DriftDetector;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.desired.FederationSnapshot;
@@ -102,6 +103,15 @@ final class CopyInspector {
         }
         Document wanted = manifests.render(object, member, ManagedMetadata.share(copy).orElse(0));
         return ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(wanted));
+    }
+
+    /**
+     * Like {@link #isApplied}, for an object that a take-over has made from a copy, in another
+     * spelling.
+     */
+    boolean isContained(DesiredObject object, MemberCluster member, Document copy) {
+        return DriftDetector.isContainedIn(
+                manifests.render(object, member, ManagedMetadata.share(copy).orElse(0)), copy);
     }
 
     /** Returns the member's manifest at its share; empty if an override fails. */
@@ -206,7 +216,7 @@ final class CopyInspector {
         }
 
         private boolean isSuspended() {
-            return member.spec().suspend()
+            return snapshot.controls().suspendedMembers().contains(member.name())
                     || objects.stream()
                             .anyMatch(object ->
                                     snapshot.controls().suspendedBy(object.key()).isPresent());

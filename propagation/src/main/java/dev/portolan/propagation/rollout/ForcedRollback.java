@@ -83,7 +83,7 @@ final class ForcedRollback {
     private boolean hasItsVersion(
             ResourceKey key, FederationSnapshot snapshot, MemberCluster member, MemberView view) {
         try {
-            return !member.spec().suspend()
+            return !snapshot.controls().suspendedMembers().contains(member.name())
                     && snapshot.controls().suspendedBy(key).isEmpty()
                     && snapshot.desired(key)
                             .filter(desired ->

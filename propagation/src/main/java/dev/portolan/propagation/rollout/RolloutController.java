@@ -87,6 +87,9 @@ public final class RolloutController implements Reconciler<ResourceKey> {
                     .ifPresent(former -> enqueue.accept(Rollout.key(former.placement().key())));
         }
         change.desired().stream().flatMap(after::templatesWith).forEach(enqueue);
+        if (change.changes(snapshot -> snapshot.controls().suspendedMembers())) {
+            after.templates().forEach(enqueue);
+        }
         for (ResourceKey key : change.objects()) {
             if (key.type().equals(ResourceType.ROLLOUTS)) {
                 enqueue.accept(key);

@@ -78,21 +78,38 @@ final class RolloutReconciler {
 
     Result reconcile(StagedWorkload workload, RolloutRule rule, Pass pass) {
         return workload.rollout()
+                .filter(rollout -> !hasEndedInLostState(workload, rollout, pass))
                 .map(rollout -> advance(workload, rollout, rule, pass))
                 .orElseGet(() -> create(workload, rule, pass));
+    }
+
+    /**
+     * Returns true if the members have passed waves that a stale state would repeat, from the old
+     * version.
+     */
+    private boolean hasEndedInLostState(StagedWorkload workload, Rollout rollout, Pass pass) {
+        return pass.snapshot().intents().control().isStale()
+                && (workload.isEdited() || rollout.status().phase() == Rollout.Phase.Progressing)
+                && RunningVersion.isKnowable(workload, pass.views())
+                && runningVersion(workload, pass).isWrittenEverywhere();
+    }
+
+    private RunningVersion runningVersion(StagedWorkload workload, Pass pass) {
+        return new RunningVersion(
+                workload, pass.snapshot(), pass.views(), writer.store(), inspector);
     }
 
     private Result create(StagedWorkload workload, RolloutRule rule, Pass pass) {
         if (!RunningVersion.isKnowable(workload, pass.views())) {
             return Result.IDLE;
         }
+        int number = workload.rollout().map(old -> old.status().targetVersion() + 1).orElse(1);
         Optional<WorkloadVersion> stable =
-                new RunningVersion(
-                                workload, pass.snapshot(), pass.views(), writer.store(), inspector)
+                runningVersion(workload, pass)
                         .find()
                         .map(found ->
                                 VersionSnapshots.capture(
-                                        1, found.content(), List.of(), found.dependencies()))
+                                        number, found.content(), List.of(), found.dependencies()))
                         .map(version -> save(workload, version, pass));
         Rollout.Status initial = RolloutDecider.initial(stable);
         var requests =

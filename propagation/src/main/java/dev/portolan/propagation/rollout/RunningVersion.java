@@ -20,11 +20,13 @@ import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.pause.CopyTemplate;
 import dev.portolan.propagation.staging.StagedWorkload;
 import dev.portolan.propagation.staging.VersionContent;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -147,15 +149,20 @@ final class RunningVersion {
         }
     }
 
+    /** Returns true if there are copies, and all of them are as the workload is written. */
+    boolean isWrittenEverywhere() {
+        return !hosts.isEmpty() && hosts.stream().allMatch(view -> runs(workload.written(), view));
+    }
+
     private boolean isRunning(VersionContent content) {
-        return hosts.stream()
-                .anyMatch(view ->
-                        matches(workload.template().key(), content.workload(), view)
-                                && content.configuration().entrySet().stream()
-                                        .filter(entry ->
-                                                view.managedObjects().containsKey(entry.getKey()))
-                                        .allMatch(entry ->
-                                                matches(entry.getKey(), entry.getValue(), view)));
+        return hosts.stream().anyMatch(view -> runs(content, view));
+    }
+
+    private boolean runs(VersionContent content, MemberView view) {
+        return matches(workload.template().key(), content.workload(), view)
+                && content.configuration().entrySet().stream()
+                        .filter(entry -> view.managedObjects().containsKey(entry.getKey()))
+                        .allMatch(entry -> matches(entry.getKey(), entry.getValue(), view));
     }
 
     private boolean matches(ResourceKey key, VersionContent.Part part, MemberView view) {
@@ -168,12 +175,13 @@ final class RunningVersion {
                                         0,
                                         Map.of()));
         var pin = new ContentPins.Pin.Snapshot(part.revision(), part.content(), part.overrides());
+        DesiredObject pinned = desired.withPins(ContentPins.everywhere(pin)).in(view.member());
+        Document copy = Objects.requireNonNull(view.managedObjects().get(key));
         try {
             return member != null
-                    && inspector.isApplied(
-                            desired.withPins(ContentPins.everywhere(pin)).in(view.member()),
-                            member.cluster(),
-                            view);
+                    && (CopyTemplate.isNewer(copy, snapshot.intents().control())
+                            ? inspector.isContained(pinned, member.cluster(), copy)
+                            : inspector.isApplied(pinned, member.cluster(), view));
         } catch (OverrideFailure e) {
             return false; // No copy can have been made from this version.
         }

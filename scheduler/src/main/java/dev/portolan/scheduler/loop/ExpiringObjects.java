@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
@@ -53,7 +54,7 @@ final class ExpiringObjects {
      */
     List<SchedulingEffect> dueEffects(Instant now) {
         List<SchedulingEffect> deletions = new ArrayList<>();
-        while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
+        while (nextDeadline().filter(at -> !at.isAfter(now)).isPresent()) {
             SchedulingEffect.Delete deletion = byTime.removeFirst().deletion();
             deletions.add(deletion);
             add(new Expiry(now.plus(RetryQueue.MAX_BACKOFF), deletion));
@@ -61,8 +62,12 @@ final class ExpiringObjects {
         return deletions;
     }
 
+    /** Nothing expires in a stale state, whose objects may have been renewed since. */
     Optional<Instant> nextDeadline() {
-        return byTime.stream().findFirst().map(Expiry::at);
+        return byTime.stream()
+                .findFirst()
+                .map(Expiry::at)
+                .filter(_ -> !ControlState.of(cache.get(ControlState.KEY)).isStale());
     }
 
     private void add(Expiry expiry) {

@@ -1,8 +1,13 @@
 package dev.portolan.control.store.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -32,8 +37,9 @@ import java.util.stream.Stream;
  * ahead to avoid reuse.
  *
  * <ul>
- *   <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member
- *       cluster never accepts a lower revision over a higher one.
+ *   <li><b>Objects</b> keep their content, except that no member counts as lost. Their revisions
+ *       jump with the state's, because a member cluster never accepts a lower revision over a
+ *       higher one.
  *   <li><b>The {@link ControlState}</b> is stale, so the control cluster starts paused.
  *   <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code
  *       EXPIRED}.
@@ -208,7 +214,35 @@ public final class RestoredState {
 
     private static StoredObject advance(StoredObject object, long jump) {
         return new StoredObject(
-                object.key(), object.created(), advance(object.revision(), jump), object.content());
+                object.key(),
+                object.created(),
+                advance(object.revision(), jump),
+                withoutLoss(object));
+    }
+
+    /**
+     * A member that was lost at the time of the backup would otherwise be past every toleration.
+     */
+    private static Document withoutLoss(StoredObject object) {
+        if (!object.key().type().equals(ResourceType.MEMBER_CLUSTERS)
+                || !ObjectFields.conditionStatus(object.content(), MemberCluster.SERVING)
+                        .equals("False")) {
+            return object.content();
+        }
+        return object.content()
+                .edit(root -> {
+                    for (JsonNode condition : root.at("/status/conditions")) {
+                        if (condition.path("type").asText().equals(MemberCluster.SERVING)) {
+                            ((ObjectNode) condition)
+                                    .put("status", "Unknown")
+                                    .put("reason", "Restored")
+                                    .put(
+                                            "message",
+                                            "it was lost at the time of the backup; workloads"
+                                                + " stay");
+                        }
+                    }
+                });
     }
 
     private static Revision advance(Revision revision, long jump) {
