@@ -116,11 +116,7 @@ public final class SystemObjectInitializer {
                                 existing.content().at(field.getKey()).equals(field.getValue()));
         return upToDate || isProtected(existing)
                 ? Optional.empty()
-                : Optional.of(
-                        Write.update(
-                                existing.key(),
-                                existing.content().edit(content -> content.setAll(desired)),
-                                existing.revision()));
+                : Optional.of(Write.edit(existing, content -> content.setAll(desired)));
     }
 
     private ObjectNode newObject(String apiVersion, String kind, String name) {

@@ -9,7 +9,6 @@ import dev.portolan.model.autoscale.ScalingSchedule;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.WorkloadRef;
 
@@ -171,7 +170,7 @@ final class AutoscalerReconciler {
     private Optional<Placement> placement(StoredObject template) {
 
         return ports.store()
-                .get(Placement.key(WorkloadRef.of(template)), ReadConsistency.LOCAL)
-                .map(object -> Placement.read(object.content()));
+                .localContent(Placement.key(WorkloadRef.of(template)))
+                .map(Placement::read);
     }
 }

@@ -19,7 +19,6 @@ import dev.portolan.model.metrics.MetricSource;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -168,7 +167,7 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
         Optional<Write> write =
                 status.filter(_ -> writer.isLeader())
                         .map(next -> object.content().edit(root -> root.set("status", next)))
-                        .map(content -> Write.update(object.key(), content, object.revision()));
+                        .map(content -> Write.replace(object, content));
         return ReconcileResult.write(write.stream().toList()).againAfter(period.minusMillis(late));
     }
 
@@ -203,7 +202,7 @@ public final class AutoscalingLoop implements Reconciler<ResourceKey> {
     }
 
     private Optional<StoredObject> find(ResourceKey key) {
-        return ports.store().get(key, ReadConsistency.LOCAL).filter(AutoscalingLoop::isLive);
+        return ports.store().getLocal(key).filter(AutoscalingLoop::isLive);
     }
 
     private static boolean isLive(StoredObject object) {

@@ -4,7 +4,6 @@ import dev.portolan.model.autoscale.ScaleClient.Scale;
 import dev.portolan.model.autoscale.ScaleClient.ScaleException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.StoredObject;
 
 import org.slf4j.Logger;
@@ -27,7 +26,7 @@ record ScaleWriter(AutoscalingLoop.Ports ports, Term term) {
             throws ScaleException {
         if (!isLeader()
                 || ports.store()
-                        .get(cause.key(), ReadConsistency.LOCAL)
+                        .getLocal(cause.key())
                         .filter(latest -> latest.revision().equals(cause.revision()))
                         .isEmpty()) {
             return false;

@@ -12,7 +12,6 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -74,7 +73,7 @@ record ScheduleReconciler(AutoscalingLoop.Ports ports, ScaleWriter writer, Insta
                         ResourceType.AUTOSCALERS,
                         object.key().namespace(),
                         schedule.target().name());
-        Optional<StoredObject> autoscaler = ports.store().get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> autoscaler = ports.store().getLocal(key);
         if (autoscaler.isEmpty()) {
             return failed(object, "TargetNotFound", schedule.target() + " does not exist");
         }

@@ -10,7 +10,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -125,7 +124,7 @@ public final class ControllerFailures {
         @Override
         public ReconcileResult reconcile(ResourceKey key) {
             return ReconcileResult.write(
-                    store.get(key, ReadConsistency.LOCAL).flatMap(this::update).stream().toList());
+                    store.getLocal(key).flatMap(this::update).stream().toList());
         }
 
         /** Leaves the other conditions as they are, whatever their shape. */
@@ -172,7 +171,7 @@ public final class ControllerFailures {
                                     status.remove("conditions");
                                 }
                             });
-            return Optional.of(Write.update(namespace.key(), updated, namespace.revision()));
+            return Optional.of(Write.replace(namespace, updated));
         }
     }
 }

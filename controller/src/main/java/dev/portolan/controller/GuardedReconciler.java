@@ -8,7 +8,6 @@ import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -68,10 +67,7 @@ final class GuardedReconciler<K> {
         this.store = store;
         this.onError = onError;
         this.failures = failures;
-        Predicate<K> exists =
-                key ->
-                        store.get(controller.subject().apply(key), ReadConsistency.LOCAL)
-                                .isPresent();
+        Predicate<K> exists = key -> store.getLocal(controller.subject().apply(key)).isPresent();
         audit = new ControllerAudit<>(reconciler, exists, onMissed);
         skipped =
                 new SkippedObjectReporter(
@@ -220,7 +216,7 @@ final class GuardedReconciler<K> {
                     cause instanceof DocumentException
                             ? String.valueOf(cause.getMessage())
                             : cause.toString());
-            store.get(subject, ReadConsistency.LOCAL)
+            store.getLocal(subject)
                     .ifPresentOrElse(
                             object -> skipped.report(object, cause),
                             () ->

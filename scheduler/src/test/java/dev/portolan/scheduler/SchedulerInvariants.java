@@ -8,6 +8,7 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -70,7 +71,10 @@ final class SchedulerInvariants {
                         plan.topVerdicts(),
                         plan.refusals(),
                         plan.reason(),
-                        ""));
+                        "",
+                        Map.of(),
+                        false,
+                        List.of()));
     }
 
     /**

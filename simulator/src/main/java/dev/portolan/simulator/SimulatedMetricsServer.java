@@ -9,7 +9,6 @@ import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -98,7 +97,7 @@ public final class SimulatedMetricsServer {
     }
 
     private List<StoredObject> all(ResourceType type) {
-        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
+        return store.listLocal(type, Namespace.NONE);
     }
 
     private String now() {

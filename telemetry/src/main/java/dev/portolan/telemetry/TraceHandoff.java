@@ -6,7 +6,6 @@ import com.google.common.cache.CacheBuilder;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -107,7 +106,7 @@ final class TraceHandoff {
 
     private boolean changesNothing(Write write) {
         return write instanceof Write.Update update
-                && store.get(update.key(), ReadConsistency.LOCAL)
+                && store.getLocal(update.key())
                         .filter(stored -> stored.content().isSameJson(update.content()))
                         .isPresent();
     }

@@ -10,7 +10,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.net.HostPort;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -126,9 +125,7 @@ final class EndpointReconciler implements Reconciler<EndpointWatches.Key> {
     private List<HostPort> importAddress(EndpointWatches.Key key, int port) {
         ServiceRef service = key.target().service();
         return store
-                .get(
-                        MemberService.key(service.namespace(), service.name(), key.caller()),
-                        ReadConsistency.LOCAL)
+                .getLocal(MemberService.key(service.namespace(), service.name(), key.caller()))
                 .stream()
                 .flatMap(report -> MemberService.read(report.content()).spec().importIps().stream())
                 .limit(1)

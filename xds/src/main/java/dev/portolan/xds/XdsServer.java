@@ -8,7 +8,6 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.ReadConsistency;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
@@ -60,10 +59,7 @@ public final class XdsServer implements AutoCloseable {
         var watches = new EndpointWatches();
         var budget = new ClientBudget();
         Predicate<ClusterName> isMember =
-                name ->
-                        ports.store()
-                                .get(MemberCluster.key(name), ReadConsistency.LOCAL)
-                                .isPresent();
+                name -> ports.store().getLocal(MemberCluster.key(name)).isPresent();
         GrpcServer grpc =
                 GrpcServer.server(
                                 vertx, new GrpcServerOptions().setMaxMessageSize(MAX_REQUEST_BYTES))

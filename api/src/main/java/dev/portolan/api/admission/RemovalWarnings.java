@@ -130,12 +130,9 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
         }
 
         Optional<PlacementPolicy> policyFor(Document template) {
-            return Stream.of(Namespace.NONE, template.namespace())
-                    .distinct()
-                    .flatMap(scope ->
-                            objects.list(PlacementPolicy.key(scope, "").type(), scope).stream())
+            return PlacementPolicy.inReachOf(template.namespace(), objects::list)
                     .flatMap(stored -> decode(stored).stream())
-                    .filter(policy -> selects(policy, template))
+                    .filter(policy -> !policy.isFormer() && selects(policy, template))
                     .min(PlacementPolicy.PRECEDENCE);
         }
 

@@ -118,7 +118,7 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         boolean done =
-                store.get(key, ReadConsistency.LOCAL)
+                store.getLocal(key)
                         .filter(object ->
                                 !object.isDerived() && !key.type().equals(ResourceType.PLACEMENTS))
                         .filter(this::isIndexed)
@@ -265,7 +265,7 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
         if (response.code() < 300) {
             return Result.DONE;
         }
-        if (store.get(object.key(), ReadConsistency.LOCAL)
+        if (store.getLocal(object.key())
                 .filter(now -> now.revision().equals(object.revision()))
                 .isEmpty()) {
             return Result.OUTDATED;

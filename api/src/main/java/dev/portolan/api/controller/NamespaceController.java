@@ -10,7 +10,6 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -69,7 +68,7 @@ final class NamespaceController implements Reconciler<ResourceKey> {
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         Optional<StoredObject> namespace =
-                store.get(key, ReadConsistency.LOCAL).filter(NamespaceController::isTerminating);
+                store.getLocal(key).filter(NamespaceController::isTerminating);
         return namespace.isEmpty() || isHeld(namespace.get()) || delete(namespace.get())
                 ? ReconcileResult.DONE
                 : ReconcileResult.RETRY;
@@ -79,8 +78,7 @@ final class NamespaceController implements Reconciler<ResourceKey> {
         Namespace name = Namespace.of(namespace.key().name());
         Stream<StoredObject> contents =
                 store.types().stream()
-                        .flatMap(type ->
-                                store.list(type, name, ReadConsistency.LOCAL).items().stream())
+                        .flatMap(type -> store.listLocal(type, name).stream())
                         .filter(object -> object.key().namespace().equals(name));
         return Stream.concat(Stream.of(namespace), contents)
                 .anyMatch(object -> !object.content().at("metadata", "finalizers").isEmpty());

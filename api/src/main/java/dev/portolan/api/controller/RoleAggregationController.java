@@ -8,7 +8,6 @@ import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -49,9 +48,7 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
         boolean complete = true;
-        for (StoredObject role :
-                store.list(ResourceType.CLUSTER_ROLES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
+        for (StoredObject role : store.listLocal(ResourceType.CLUSTER_ROLES, Namespace.NONE)) {
             try {
                 if (role.content().has("aggregationRule")) {
                     aggregate(role);
@@ -76,11 +73,7 @@ record RoleAggregationController(ResourceStore store, RuleResolver resolver)
                                 .toList());
         JsonNode stored = role.content().at("rules");
         if (!rules.equals(stored) && !(rules.isEmpty() && stored.isEmpty())) {
-            store.write(
-                    Write.update(
-                            role.key(),
-                            role.content().edit(root -> root.set("rules", rules)),
-                            role.revision()));
+            store.write(Write.edit(role, root -> root.set("rules", rules)));
         }
     }
 }

@@ -4,7 +4,6 @@ import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -35,10 +34,8 @@ record ServiceAccountController(ResourceStore store, SystemObjectInitializer ini
 
     @Override
     public ReconcileResult reconcile(ResourceKey account) {
-        if (store.get(account, ReadConsistency.LOCAL).isEmpty()) {
-            store.get(
-                            ResourceKey.of(ResourceType.NAMESPACES, account.namespace().name()),
-                            ReadConsistency.LOCAL)
+        if (store.getLocal(account).isEmpty()) {
+            store.getLocal(ResourceKey.of(ResourceType.NAMESPACES, account.namespace().name()))
                     .filter(namespace -> !namespace.content().has("metadata", "deletionTimestamp"))
                     .ifPresent(initializer::ensureDefaultServiceAccount);
         }

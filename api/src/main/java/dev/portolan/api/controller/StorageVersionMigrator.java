@@ -11,7 +11,6 @@ import dev.portolan.model.patch.JsonTreeLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -62,8 +61,7 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
             definitions.remove(kind.type());
         } else {
             definitions.put(kind.type(), kind);
-            store.list(kind.type(), Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
+            store.listLocal(kind.type(), Namespace.NONE)
                     .forEach(stored -> enqueueIfOutdated(stored, enqueue));
         }
     }
@@ -77,7 +75,7 @@ final class StorageVersionMigrator implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        StoredObject object = store.get(key, ReadConsistency.LOCAL).orElse(null);
+        StoredObject object = store.getLocal(key).orElse(null);
         ServedKind kind = kinds.get().byType(key.type()).orElse(null);
         if (object == null || kind == null || kind.conversionWebhook().isEmpty()) {
             return ReconcileResult.DONE;

@@ -153,13 +153,7 @@ public final class CrdReconciler implements Reconciler<ResourceKey> {
                         catalog.fixed().owns(definition.type()),
                         clock.instant());
         return status.equals(definition.outline().at("status"))
-                || write(
-                        definition,
-                        stored ->
-                                Write.update(
-                                        stored.key(),
-                                        stored.content().edit(root -> root.set("status", status)),
-                                        stored.revision()));
+                || write(definition, stored -> Write.status(stored, status));
     }
 
     private static boolean awaitsCleanup(StoredCrd definition) {
@@ -196,7 +190,7 @@ public final class CrdReconciler implements Reconciler<ResourceKey> {
                                         .removeIf(CrdReconciler::isCleanupFinalizer));
         return released.items("metadata", "finalizers").isEmpty()
                 ? Write.delete(stored.key(), stored.revision())
-                : Write.update(stored.key(), released, stored.revision());
+                : Write.replace(stored, released);
     }
 
     private boolean write(StoredCrd definition, Function<StoredObject, Write> change) {
@@ -206,7 +200,7 @@ public final class CrdReconciler implements Reconciler<ResourceKey> {
     }
 
     private Optional<StoredObject> unchanged(StoredCrd definition) {
-        return store.get(definition.key(), ReadConsistency.LOCAL)
+        return store.getLocal(definition.key())
                 .filter(stored -> stored.revision().equals(definition.revision()));
     }
 }

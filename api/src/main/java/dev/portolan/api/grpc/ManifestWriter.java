@@ -16,7 +16,6 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 
@@ -63,7 +62,7 @@ final class ManifestWriter {
         ResourceRequest resourceRequest = applyRequest(object, caller, FIELD_MANAGER, true);
         // Authorize first, so that the error does not reveal whether the object exists.
         authorize(caller, "patch", resourceRequest.key());
-        if (store.get(resourceRequest.key(), ReadConsistency.LOCAL).isPresent()) {
+        if (store.getLocal(resourceRequest.key()).isPresent()) {
             return translateErrors(() ->
                     VersionConversion.stored(resourceRequest.kind(), execute(resourceRequest)));
         }

@@ -57,10 +57,7 @@ final class ReschedulingOperations {
                             + cluster
                             + "; the federation has "
                             + MessageText.list(
-                                    store
-                                            .list(key.type(), Namespace.NONE, ReadConsistency.LOCAL)
-                                            .items()
-                                            .stream()
+                                    store.listLocal(key.type(), Namespace.NONE).stream()
                                             .map(member -> member.key().name())
                                             .toList()));
         }

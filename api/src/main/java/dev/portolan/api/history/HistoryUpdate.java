@@ -122,7 +122,6 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
     /** Sets the revision number, which a client may have dropped or changed. */
     private static Write numbered(
             RolloutKind kind, StoredObject before, Document after, long number) {
-        return Write.update(
-                before.key(), WorkloadRevision.withNumber(kind, after, number), before.revision());
+        return Write.replace(before, WorkloadRevision.withNumber(kind, after, number));
     }
 }

@@ -126,7 +126,7 @@ public final class RolloutHistoryStore implements ResourceStore {
 
     private WriteOutcome update(RolloutKind kind, Write.Update update) {
         StoredObject before =
-                store.get(update.key(), ReadConsistency.LOCAL)
+                store.getLocal(update.key())
                         .filter(found -> update.expected().equals(Optional.of(found.revision())))
                         .orElse(null);
         if (before == null) {
@@ -145,7 +145,7 @@ public final class RolloutHistoryStore implements ResourceStore {
     }
 
     private List<StoredObject> entries(RolloutKind kind, ResourceKey workload) {
-        return store.list(kind.historyType(), workload.namespace(), ReadConsistency.LOCAL).items();
+        return store.listLocal(kind.historyType(), workload.namespace());
     }
 
     /** Writes history after its workload, whose write has succeeded and must be reported so. */

@@ -14,7 +14,6 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -141,13 +140,7 @@ final class ConversionClient {
         String named = definition.text("metadata", "annotations", MEMBERS_ANNOTATION);
         Stream<ClusterName> trusted =
                 named.isEmpty()
-                        ? store
-                                .list(
-                                        ResourceType.PLACEMENTS,
-                                        service.namespace(),
-                                        ReadConsistency.LOCAL)
-                                .items()
-                                .stream()
+                        ? store.listLocal(ResourceType.PLACEMENTS, service.namespace()).stream()
                                 .flatMap(stored ->
                                         membersWith(
                                                 service, Placement.read(stored.content()).spec()))
@@ -175,7 +168,7 @@ final class ConversionClient {
     }
 
     private boolean isReady(ClusterName member) {
-        return store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
+        return store.getLocal(MemberCluster.key(member))
                 .map(stored -> ObjectFields.conditionStatus(stored.content(), MemberCluster.READY))
                 .equals(Optional.of("True"));
     }

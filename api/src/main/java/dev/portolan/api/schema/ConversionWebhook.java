@@ -119,11 +119,7 @@ public final class ConversionWebhook {
 
     private List<Document> call(List<Document> objects, String apiVersion) {
         String uid = UUID.randomUUID().toString();
-        ObjectNode review =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", reviewVersion)
-                        .put("kind", "ConversionReview");
+        ObjectNode review = Json.object(reviewVersion, "ConversionReview");
         review.putObject("request")
                 .put("uid", uid)
                 .put("desiredAPIVersion", apiVersion)

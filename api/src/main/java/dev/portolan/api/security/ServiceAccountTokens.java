@@ -240,8 +240,7 @@ public final class ServiceAccountTokens {
     private boolean exists(ResourceType type, Namespace namespace, JsonNode reference) {
         try {
             var key = new ResourceKey(type, namespace, reference.path("name").asText());
-            return store.get(key, ReadConsistency.LOCAL)
-                    .map(StoredObject::content)
+            return store.localContent(key)
                     .filter(object ->
                             object.uid().equals(reference.path("uid").asText())
                                     && !object.has("metadata", "deletionTimestamp"))

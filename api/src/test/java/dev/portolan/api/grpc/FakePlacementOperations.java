@@ -97,7 +97,10 @@ final class FakePlacementOperations implements PlacementOperations {
                 List.of(CHOSEN),
                 Map.of("affinity", 1),
                 "2 replicas on fra",
-                "");
+                "",
+                Map.of(),
+                false,
+                List.of());
     }
 
     private static Placement placement() {

@@ -184,7 +184,10 @@ final class PlacementApiFixture implements AutoCloseable {
                 verdicts,
                 Map.of(),
                 "all to fra",
-                "");
+                "",
+                Map.of(),
+                false,
+                List.of());
     }
 
     /** Returns the shared client, which has no client certificate. */

@@ -29,7 +29,6 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -209,19 +208,15 @@ final class BareRelay implements WatchListener {
 
     private StoredObject deploymentOf(StoredObject placement) {
         String name = Placement.read(placement.content()).spec().workload().name();
-        return store.get(
+        return store.getLocal(
                         new ResourceKey(
-                                ResourceType.DEPLOYMENTS, placement.key().namespace(), name),
-                        ReadConsistency.LOCAL)
+                                ResourceType.DEPLOYMENTS, placement.key().namespace(), name))
                 .orElseThrow();
     }
 
     private Write withStatus(StoredObject object) {
         JsonNode status = samples.at(object.key().type().plural()).get(0).get("status");
-        return Write.update(
-                object.key(),
-                object.content().edit(root -> root.set("status", status)),
-                object.revision());
+        return Write.status(object, status);
     }
 
     @Override

@@ -143,9 +143,7 @@ public final class GrowthSuite implements BenchmarkSuite {
         return daemon.api().list(path).stream()
                         .map(Placement::read)
                         .filter(placement -> placement.spec().clusters().size() == MEMBERS)
-                        .flatMap(placement -> placement.status().conditions().stream())
-                        .filter(condition ->
-                                condition.type().equals(Placement.APPLIED) && condition.isTrue())
+                        .filter(placement -> placement.isTrue(Placement.APPLIED))
                         .count()
                 == DEPLOYMENTS_PER_NAMESPACE;
     }

@@ -4,7 +4,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -67,9 +66,7 @@ final class MemberJoinBenchmark {
     private void createPods() {
         List<Write> pods = new ArrayList<>();
         for (StoredObject node :
-                fixture.memberStore()
-                        .list(ResourceType.NODES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
+                fixture.memberStore().listLocal(ResourceType.NODES, Namespace.NONE)) {
             for (int i = 0; i < PODS_PER_NODE; i++) {
                 String name = node.key().name() + "-" + i;
                 pods.add(

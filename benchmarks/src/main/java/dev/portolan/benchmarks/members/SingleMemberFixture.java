@@ -15,7 +15,6 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -129,8 +128,7 @@ final class SingleMemberFixture implements AutoCloseable {
 
     /** Deletes the MemberCluster, and waits until the controllers have disconnected from it. */
     void leave() throws InterruptedException, TimeoutException {
-        StoredObject object =
-                controlStore.get(MemberCluster.key(NAME), ReadConsistency.LOCAL).orElseThrow();
+        StoredObject object = controlStore.getLocal(MemberCluster.key(NAME)).orElseThrow();
         controlStore.write(new Write.Delete(object.key(), Optional.empty()));
         if (!new ConditionPoller(Duration.ofMillis(20))
                 .until(LEAVE_TIMEOUT, () -> !isConnected())) {
@@ -151,7 +149,7 @@ final class SingleMemberFixture implements AutoCloseable {
 
     static void upsert(ResourceStore store, ResourceType type, Document object) {
         var key = new ResourceKey(type, object.namespace(), object.name());
-        Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> existing = store.getLocal(key);
         store.write(
                 existing.isEmpty()
                         ? Write.create(key, object)

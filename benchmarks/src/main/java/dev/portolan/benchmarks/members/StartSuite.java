@@ -10,7 +10,6 @@ import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
@@ -120,11 +119,7 @@ public final class StartSuite implements BenchmarkSuite {
                                 .flatMap(member ->
                                         member
                                                 .store()
-                                                .list(
-                                                        ResourceType.DEPLOYMENTS,
-                                                        Namespace.NONE,
-                                                        ReadConsistency.LOCAL)
-                                                .items()
+                                                .listLocal(ResourceType.DEPLOYMENTS, Namespace.NONE)
                                                 .stream())
                                 .allMatch(copy ->
                                         copy.content().at("status", "readyReplicas").asInt() > 0));
@@ -161,9 +156,7 @@ public final class StartSuite implements BenchmarkSuite {
                 members.all().stream()
                         .filter(member ->
                                 namespace.equals(DEFAULT)
-                                        || member.store()
-                                                .get(key, ReadConsistency.LOCAL)
-                                                .isPresent())
+                                        || member.store().getLocal(key).isPresent())
                         .toList();
         String image = "\"nginx:edit" + edit + "\"";
         long startNanos = System.nanoTime();
@@ -180,7 +173,7 @@ public final class StartSuite implements BenchmarkSuite {
                     "the edit in " + member.name(),
                     () ->
                             member.store()
-                                    .get(key, ReadConsistency.LOCAL)
+                                    .getLocal(key)
                                     .orElseThrow()
                                     .content()
                                     .toJson()

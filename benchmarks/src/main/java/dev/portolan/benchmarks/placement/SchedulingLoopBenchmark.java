@@ -32,7 +32,6 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -177,11 +176,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         write(List.of(Write.create(key, policy)));
         await(
                 "all placements",
-                () ->
-                        store().list(ResourceType.PLACEMENTS, namespace, ReadConsistency.LOCAL)
-                                        .items()
-                                        .size()
-                                == workloads);
+                () -> store().listLocal(ResourceType.PLACEMENTS, namespace).size() == workloads);
         return workloads / ((System.nanoTime() - startNanos) / 1e9);
     }
 
@@ -203,7 +198,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                         .getKey();
         ResourceKey key = MemberCluster.key(new ClusterName(busiest));
         long startNanos = System.nanoTime();
-        var revision = store().get(key, ReadConsistency.LOCAL).orElseThrow().revision();
+        var revision = store().getLocal(key).orElseThrow().revision();
         write(List.of(Write.delete(key, revision)));
         await(
                 "all workloads to leave " + busiest,
@@ -296,7 +291,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     }
 
     private List<Placement> placements() {
-        return store().list(ResourceType.PLACEMENTS, SHOP, ReadConsistency.LOCAL).items().stream()
+        return store().listLocal(ResourceType.PLACEMENTS, SHOP).stream()
                 .map(object -> Placement.read(object.content()))
                 .toList();
     }

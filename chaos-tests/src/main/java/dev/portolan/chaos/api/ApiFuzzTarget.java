@@ -15,7 +15,6 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -151,7 +150,7 @@ public final class ApiFuzzTarget {
     }
 
     private List<StoredObject> listStored(ServedKind kind) {
-        return store.list(kind.type(), Namespace.NONE, ReadConsistency.LOCAL).items();
+        return store.listLocal(kind.type(), Namespace.NONE);
     }
 
     private static AssertionError finding(String problem, ApiRequest request) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
@@ -93,7 +94,10 @@ final class PlacementChecksTest {
                             plan.topVerdicts(),
                             plan.refusals(),
                             "decision " + calls.incrementAndGet(),
-                            "");
+                            "",
+                            Map.of(),
+                            false,
+                            List.of());
                 };
         place(flappingDecider, 1);
         // Each change of the free capacity makes the scheduler look again, and must change nothing.
@@ -150,6 +154,9 @@ final class PlacementChecksTest {
                 plan.topVerdicts(),
                 plan.refusals(),
                 plan.reason(),
-                "");
+                "",
+                Map.of(),
+                false,
+                List.of());
     }
 }

@@ -47,7 +47,7 @@ public final class ApproveCommand implements Callable<Integer> {
         Namespace scope = Namespace.of(namespace);
         Map<String, PlacementHold.PendingRemoval> removals = new TreeMap<>();
         Map<ResourceKey, Revision> approvals = new TreeMap<>();
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             for (Document stored : control.list(ResourceType.PLACEMENTS, scope)) {
                 Placement placement = Placement.read(stored);
                 if (placement.isHeld(PlacementHold.Reason.RemovalNeedsApproval)) {

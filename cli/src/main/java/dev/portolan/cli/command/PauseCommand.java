@@ -21,7 +21,7 @@ public final class PauseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             change.begin("run `portolan status`");
             new ControlStateClient(control).request(Map.of("paused", true));
             output.print(

@@ -44,7 +44,7 @@ public final class ResumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             var client = new ControlStateClient(control);
             if (dryRun) {
                 printPreview(client);

@@ -32,7 +32,7 @@ public final class TakeOverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (var control = new ControlClient(server.kubeconfig())) {
+        try (ControlClient control = server.connect()) {
             change.begin("run `portolan resume --dry-run`");
             var client = new ControlStateClient(control);
             client.request(

@@ -28,7 +28,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -194,8 +193,7 @@ final class DnsLookupRoute {
     }
 
     private String firstNetwork(String member) {
-        return store.get(
-                        ResourceKey.of(ResourceType.MEMBER_CLUSTERS, member), ReadConsistency.LOCAL)
+        return store.getLocal(ResourceKey.of(ResourceType.MEMBER_CLUSTERS, member))
                 .flatMap(stored ->
                         MemberCluster.read(stored.content()).spec().networks().stream().findFirst())
                 .orElseThrow(() ->

@@ -13,7 +13,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.desired.FederationSnapshot;
@@ -46,13 +45,9 @@ record ServiceRoutesQuery(ResourceStore store, RbacAuthorizer rbac) {
                 AccessRequest.Resource.of(
                         "get", ResourceType.SERVICE_EXPORTS, target.service().namespace()));
         Map<ClusterName, MemberCluster> members =
-                store
-                        .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()
-                        .stream()
-                        .flatMap(object ->
-                                ObjectFields.tryRead(object.content(), MemberCluster::read)
-                                        .stream())
+                ObjectFields.readable(
+                                store.localContents(ResourceType.MEMBER_CLUSTERS, Namespace.NONE),
+                                MemberCluster::read)
                         .collect(Collectors.toMap(MemberCluster::name, member -> member));
         String from = request.requiredParameter("from");
         MemberCluster caller =

@@ -18,6 +18,7 @@ import dev.portolan.model.cluster.ControlState.Change;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -182,7 +183,7 @@ class ControlPauseIT {
     @Test
     void aStaleLeaderMayOnlyVoteAndLeavesTheTerm() {
         VolumeGroup.Spec spec =
-                VolumeGroup.Spec.of(
+                VolumeGroupFixture.spec(
                                 GroupName.parse("shop/db/data"),
                                 VolumeGroup.Role.Primary,
                                 List.of("data"),

@@ -50,22 +50,6 @@ public record ImportedService(
         return withExporters(exporters.stream().map(mapper).toList());
     }
 
-    /**
-     * Returns true if an exporter's traffic is still ramping up, so that it appears in only some
-     * answers. Always false for a headless service, whose clients need all endpoints.
-     */
-    public boolean isInSlowStart() {
-        if (type == ImportType.HEADLESS) {
-            return false;
-        }
-        for (ServiceExporter exporter : exporters) {
-            if (exporter.isInSlowStart()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Returns the ServiceImport's IPs in a member, or an empty list if none is allocated yet. */
     public List<String> importIps(ClusterName member) {
         return importIps.getOrDefault(member, List.of());

@@ -1,7 +1,6 @@
 package dev.portolan.discovery.service;
 
 import dev.portolan.discovery.member.MemberAvailability;
-import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.discovery.packed.PackedAddresses;
 import dev.portolan.discovery.packed.PackedEndpoints;
 import dev.portolan.model.cluster.ClusterName;
@@ -41,10 +40,6 @@ public record ServiceExporter(
         endpoints = endpoints instanceof PackedEndpoints ? endpoints : List.copyOf(endpoints);
     }
 
-    public boolean isInSlowStart() {
-        return shareTenths < SlowStart.FULL_SHARE;
-    }
-
     /**
      * Returns this exporter as seen from another pod network, with gateways in place of pods.
      * Unchanged if it has no gateway.
@@ -58,15 +53,7 @@ public record ServiceExporter(
                 gatewayAddresses.stream()
                         .map(address -> new ServiceEndpoint(address, Optional.empty(), ready))
                         .toList();
-        return new ServiceExporter(
-                cluster,
-                availability,
-                ports,
-                gatewayAddresses,
-                gateways,
-                shareTenths,
-                drained,
-                Optional.empty());
+        return withEndpoints(gateways).withEndpointPorts(Optional.empty());
     }
 
     public int readyEndpointCount() {

@@ -14,7 +14,6 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -121,9 +120,7 @@ public final class AlertController implements Reconciler<ResourceKey> {
     public ReconcileResult reconcile(ResourceKey all) {
         Instant now = clock.instant();
         List<AlertPolicy> policies = new ArrayList<>();
-        for (StoredObject stored :
-                store.list(ResourceType.ALERT_POLICIES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
+        for (StoredObject stored : store.listLocal(ResourceType.ALERT_POLICIES, Namespace.NONE)) {
             policies.add(expire(stored, now));
         }
         if (!updateMembers(policies)) {
@@ -178,7 +175,7 @@ public final class AlertController implements Reconciler<ResourceKey> {
                 Stream.concat(named, withAlerts.stream())
                         .distinct()
                         .sorted()
-                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                        .flatMap(key -> store.getLocal(key).stream())
                         .toList()) {
             readMember(stored)
                     .ifPresent(member -> {
@@ -212,8 +209,7 @@ public final class AlertController implements Reconciler<ResourceKey> {
         Document content =
                 member.content()
                         .edit(root -> root.withObject("/status").set("alerts", Json.array(after)));
-        if (!(store.write(Write.update(member.key(), content, member.revision()))
-                instanceof WriteOutcome.Written)) {
+        if (!(store.write(Write.replace(member, content)) instanceof WriteOutcome.Written)) {
             return false;
         }
         if (!after.isEmpty()) {

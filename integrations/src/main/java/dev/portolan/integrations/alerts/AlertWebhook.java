@@ -107,9 +107,7 @@ public final class AlertWebhook {
                         .map(alert -> alert.labels().getOrDefault(label, ""))
                         .distinct()
                         .flatMap(name -> ClusterName.tryParse(name).stream())
-                        .filter(name ->
-                                store.get(MemberCluster.key(name), ReadConsistency.LOCAL)
-                                        .isPresent())
+                        .filter(name -> store.getLocal(MemberCluster.key(name)).isPresent())
                         .collect(Collectors.toCollection(TreeSet::new));
         List<AlertPolicy.Firing> entries =
                 FiringAlerts.after(

@@ -87,12 +87,7 @@ final class FiringAlerts {
 
     /** Returns the update of a policy's entries. */
     static Write write(StoredObject policy, List<Firing> entries) {
-        return Write.update(
-                policy.key(),
-                policy.content()
-                        .edit(root ->
-                                root.set("status", Json.tree(new AlertPolicy.Status(entries)))),
-                policy.revision());
+        return Write.status(policy, Json.tree(new AlertPolicy.Status(entries)));
     }
 
     private static void refresh(List<Firing> entries, Firing seen) {

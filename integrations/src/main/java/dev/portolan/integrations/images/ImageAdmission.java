@@ -22,7 +22,6 @@ import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -104,9 +103,7 @@ public final class ImageAdmission implements AdmissionPlugin {
                             + " restarts its pods; mode: Report keeps them");
         }
         List<StoredObject> namespaces =
-                context.store()
-                        .list(ResourceType.NAMESPACES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items();
+                context.store().listLocal(ResourceType.NAMESPACES, Namespace.NONE);
         return ObjectFields.tryRead(Document.copyOf(object), ImagePolicy::read)
                 .map(policy -> policy.spec().namespaceSelector())
                 .filter(selector ->
@@ -130,7 +127,7 @@ public final class ImageAdmission implements AdmissionPlugin {
         JsonNode stored =
                 isTrial(request)
                         ? context.store()
-                                .get(request.key(), ReadConsistency.LOCAL)
+                                .getLocal(request.key())
                                 .map(found -> found.content().node())
                                 .orElseGet(request.oldObject())
                         : request.oldObject().get();
@@ -311,9 +308,7 @@ public final class ImageAdmission implements AdmissionPlugin {
 
     private List<ImagePolicy> policiesOf(Namespace namespace) {
         List<StoredObject> policies =
-                context.store()
-                        .list(ResourceType.IMAGE_POLICIES, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items();
+                context.store().listLocal(ResourceType.IMAGE_POLICIES, Namespace.NONE);
         if (policies.isEmpty() || namespace.isNone()) {
             return List.of();
         }

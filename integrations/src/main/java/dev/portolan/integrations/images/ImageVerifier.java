@@ -8,7 +8,6 @@ import dev.portolan.model.net.ImageReference;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.policy.ImagePolicy;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 
 import java.io.IOException;
@@ -118,7 +117,7 @@ final class ImageVerifier {
         String dockerConfig = "{}";
         if (policy.spec().credentialsRef().isPresent()) {
             dockerConfig =
-                    store.get(policy.spec().credentialsRef().get().key(), ReadConsistency.LOCAL)
+                    store.getLocal(policy.spec().credentialsRef().get().key())
                             .flatMap(secret ->
                                     new SecretData(secret.content()).value(".dockerconfigjson"))
                             .orElseThrow(() ->

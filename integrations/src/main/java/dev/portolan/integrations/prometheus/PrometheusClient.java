@@ -12,11 +12,9 @@ import dev.portolan.model.object.Base64Text;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import java.io.IOException;
 import java.net.URI;
@@ -39,9 +37,7 @@ record PrometheusClient(PrometheusServer server, ResourceStore store) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     static Optional<PrometheusClient> find(ResourceStore store, String name) {
-        return store.get(
-                        ResourceKey.of(ResourceType.PROMETHEUS_SERVERS, name),
-                        ReadConsistency.LOCAL)
+        return store.getLocal(ResourceKey.of(ResourceType.PROMETHEUS_SERVERS, name))
                 .map(stored ->
                         new PrometheusClient(PrometheusServer.read(stored.content()), store));
     }
@@ -112,11 +108,7 @@ record PrometheusClient(PrometheusServer server, ResourceStore store) {
     }
 
     private String authorization(SecretReference reference) throws IOException {
-        var secret =
-                new SecretData(
-                        store.get(reference.key(), ReadConsistency.LOCAL)
-                                .map(StoredObject::content)
-                                .orElseGet(Document::empty));
+        var secret = new SecretData(store.localContent(reference.key()).orElseGet(Document::empty));
         Optional<String> basic =
                 secret.value("username")
                         .flatMap(user ->

@@ -8,7 +8,6 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -52,7 +51,7 @@ public record PrometheusProbe(ResourceStore store, InstantSource clock)
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        StoredObject stored = store.get(key, ReadConsistency.LOCAL).orElse(null);
+        StoredObject stored = store.getLocal(key).orElse(null);
         if (stored == null) {
             return ReconcileResult.DONE;
         }

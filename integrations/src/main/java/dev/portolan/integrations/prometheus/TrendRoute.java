@@ -13,7 +13,6 @@ import dev.portolan.model.metrics.PrometheusServer;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -80,7 +79,7 @@ public final class TrendRoute {
                         ? Map.of("member", key.name(), "namespace", "")
                         : Map.of("namespace", key.namespace().name(), "application", key.name());
         Optional<PrometheusClient> client =
-                store.get(key, ReadConsistency.LOCAL)
+                store.getLocal(key)
                         .flatMap(_ -> PrometheusClient.find(store, PrometheusServer.DEFAULT));
         try {
             List<Trend> trends = client.isPresent() ? read(client.get(), scope) : List.of();

@@ -342,23 +342,21 @@ public final class MemberConnection implements AutoCloseable {
      * @return false if it was gone or terminating already
      */
     public boolean delete(ResourceKey key, Term term, WriteGuard guard) {
-        return change(
-                        key,
-                        Optional.empty(),
-                        term,
-                        guard,
-                        (path, live) -> sendDelete(path, live, "Background"))
-                .isPresent();
+        return remove(key, term, guard, "Background");
     }
 
     /** Deletes an object like {@link #delete}, but leaves the objects that it owns. */
     public boolean deleteAndOrphan(ResourceKey key, Term term, WriteGuard guard) {
+        return remove(key, term, guard, "Orphan");
+    }
+
+    private boolean remove(ResourceKey key, Term term, WriteGuard guard, String cascade) {
         return change(
                         key,
                         Optional.empty(),
                         term,
                         guard,
-                        (path, live) -> sendDelete(path, live, "Orphan"))
+                        (path, live) -> sendDelete(path, live, cascade))
                 .isPresent();
     }
 

@@ -10,7 +10,6 @@ import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -102,15 +101,14 @@ public final class MemberConnectionRegistry implements AutoCloseable {
      * @return the delay after which credentials from Vault are due to be read again
      */
     public Optional<Duration> refresh(ClusterName name) {
-        StoredObject member =
-                store.get(MemberCluster.key(name), ReadConsistency.LOCAL).orElse(null);
+        StoredObject member = store.getLocal(MemberCluster.key(name)).orElse(null);
         if (member == null) {
             remove(name);
             return Optional.empty();
         }
         Optional<Document> secret =
                 secretKey(member.content())
-                        .flatMap(key -> store.get(key, ReadConsistency.LOCAL))
+                        .flatMap(key -> store.getLocal(key))
                         .map(StoredObject::content);
         if (secret.filter(ExternalCredentials::isReference).isEmpty()) {
             reopenIfChanged(name, member.content(), secret);

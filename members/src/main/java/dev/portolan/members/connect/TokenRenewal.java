@@ -10,7 +10,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -88,7 +87,7 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        Optional<StoredObject> member = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> member = store.getLocal(key);
         if (member.isEmpty()) {
             return ReconcileResult.DONE;
         }
@@ -105,7 +104,7 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
             MemberCluster member = MemberCluster.read(stored.content());
             member.spec()
                     .credentialsRef()
-                    .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
+                    .flatMap(reference -> store.getLocal(reference.key()))
                     .filter(secret -> !ExternalCredentials.isReference(secret.content()))
                     .filter(this::isDue)
                     .ifPresent(secret -> renew(secret, connection));
@@ -135,8 +134,7 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
     private void renew(StoredObject secret, MemberConnection connection) {
         MemberToken token = MemberToken.request(connection, LIFETIME, clock.instant());
         Document renewed = new SecretData(secret.content()).with(token.secretValues());
-        if (store.write(Write.update(secret.key(), renewed, secret.revision()))
-                instanceof WriteOutcome.Written) {
+        if (store.write(Write.replace(secret, renewed)) instanceof WriteOutcome.Written) {
             LOG.info(
                     "event=token-renewed member={} next={}",
                     connection.member(),

@@ -13,7 +13,6 @@ import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -88,8 +87,7 @@ public record GatewayCertificates(ResourceStore store, InstantSource clock)
     public void observe(WatchEvent event, Consumer<ClusterName> enqueue) {
         ResourceKey key = event.object().key();
         if (key.equals(AUTHORITY)) {
-            store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
+            store.listLocal(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
                     .forEach(
                             member -> ClusterName.tryParse(member.key().name()).ifPresent(enqueue));
         } else if (key.type().equals(ResourceType.SECRETS)) {
@@ -102,9 +100,9 @@ public record GatewayCertificates(ResourceStore store, InstantSource clock)
     @Override
     public ReconcileResult reconcile(ClusterName name) {
         Instant now = clock.instant();
-        Optional<StoredObject> stored = get(secretOf(name));
+        Optional<StoredObject> stored = store.getLocal(secretOf(name));
         Optional<String> owner =
-                get(MemberCluster.key(name))
+                store.getLocal(MemberCluster.key(name))
                         .map(StoredObject::content)
                         .filter(member -> member.has("spec", "managedGateway"))
                         .map(Document::uid);
@@ -116,7 +114,8 @@ public record GatewayCertificates(ResourceStore store, InstantSource clock)
         if (owner.isEmpty()) {
             return ReconcileResult.DONE;
         }
-        TlsIdentity authority = get(AUTHORITY).map(found -> parse(found.content())).orElse(null);
+        TlsIdentity authority =
+                store.getLocal(AUTHORITY).map(found -> parse(found.content())).orElse(null);
         if (authority == null) {
             return write(
                     Write.create(
@@ -191,9 +190,5 @@ public record GatewayCertificates(ResourceStore store, InstantSource clock)
 
     private static ReconcileResult write(Write write) {
         return ReconcileResult.write(List.of(write));
-    }
-
-    private Optional<StoredObject> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL);
     }
 }

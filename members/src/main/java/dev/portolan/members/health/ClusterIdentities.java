@@ -6,7 +6,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -50,8 +49,7 @@ public final class ClusterIdentities implements IdentityClaims {
 
     @Override
     public synchronized Optional<ClusterName> tryClaim(ClusterName member, String clusterId) {
-        Optional<StoredObject> claimant =
-                store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
+        Optional<StoredObject> claimant = store.getLocal(MemberCluster.key(member));
         Optional<StoredObject> holder =
                 claimant.filter(object -> holds(object, clusterId)).or(() -> findHolder(clusterId));
         if (claimant.isEmpty() || (holder.isPresent() && !holder.equals(claimant))) {
@@ -68,9 +66,7 @@ public final class ClusterIdentities implements IdentityClaims {
                                 .put("clusterId", clusterId)
                                 .put("endpoint", endpoint));
         try {
-            WriteOutcome outcome =
-                    store.write(
-                            Write.update(claimant.get().key(), claimed, claimant.get().revision()));
+            WriteOutcome outcome = store.write(Write.replace(claimant.get(), claimed));
             return outcome instanceof WriteOutcome.Written ? Optional.of(member) : Optional.empty();
         } catch (StoreException e) {
             LOG.debug("event=cluster-id-not-stored member={} reason={}", member, e.reason());
@@ -79,10 +75,7 @@ public final class ClusterIdentities implements IdentityClaims {
     }
 
     private Optional<StoredObject> findHolder(String clusterId) {
-        return store
-                .list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                .items()
-                .stream()
+        return store.listLocal(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
                 .filter(object -> holds(object, clusterId))
                 .findFirst();
     }

@@ -13,7 +13,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -99,8 +98,7 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
         } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             enqueue.accept(profileOf(key));
         } else if (key.equals(inventory)) {
-            store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
+            store.listLocal(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
                     .forEach(member -> enqueue.accept(profileOf(member.key())));
         }
     }
@@ -114,16 +112,14 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
      */
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        Optional<StoredObject> namespace = store.get(inventory, ReadConsistency.LOCAL);
+        Optional<StoredObject> namespace = store.getLocal(inventory);
         if (namespace.filter(ClusterProfilePublisher::isTerminating).isPresent()) {
             return ReconcileResult.after(resyncInterval);
         }
         Instant now = clock.instant();
-        Optional<StoredObject> profile = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> profile = store.getLocal(key);
         Optional<StoredObject> member =
-                store.get(
-                        ResourceKey.of(ResourceType.MEMBER_CLUSTERS, key.name()),
-                        ReadConsistency.LOCAL);
+                store.getLocal(ResourceKey.of(ResourceType.MEMBER_CLUSTERS, key.name()));
         List<Write> writes = new ArrayList<>();
         if (member.isEmpty() || !key.namespace().equals(options.namespace())) {
             endpoints.remove(key);
@@ -160,7 +156,7 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
         Optional<PublicEndpoint> endpoint =
                 spec.credentialsRef()
                         .filter(_ -> spec.mode() == ConnectionMode.Push)
-                        .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL))
+                        .flatMap(reference -> store.getLocal(reference.key()))
                         .flatMap(secret -> endpoint(profileOf(member.key()), spec, secret));
         Instant joinedAt = member.content().createdAt().orElse(Instant.EPOCH);
         return ClusterProfiles.fill(profile, cluster, endpoint, options, joinedAt);
@@ -218,7 +214,7 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
                         ? desired
                         : desired.edit(root ->
                                 root.withObject("/metadata").put("generation", generation + 1));
-        return Optional.of(Write.update(stored.key(), after, stored.revision()));
+        return Optional.of(Write.replace(stored, after));
     }
 
     /** A consumer's finalizer holds the profile until the consumer has forgotten the cluster. */
@@ -227,14 +223,12 @@ public final class ClusterProfilePublisher implements Reconciler<ResourceKey> {
             return Write.delete(profile.key(), profile.revision());
         }
         String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
-        return Write.update(
-                profile.key(),
-                profile.content()
-                        .edit(root ->
-                                root.withObject("/metadata")
-                                        .put("deletionTimestamp", time)
-                                        .put("deletionGracePeriodSeconds", 0)),
-                profile.revision());
+        return Write.edit(
+                profile,
+                root ->
+                        root.withObject("/metadata")
+                                .put("deletionTimestamp", time)
+                                .put("deletionGracePeriodSeconds", 0));
     }
 
     private static boolean isTerminating(StoredObject object) {

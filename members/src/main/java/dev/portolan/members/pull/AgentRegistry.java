@@ -6,7 +6,6 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
@@ -82,10 +81,7 @@ public final class AgentRegistry {
                     new SecretData(secret.get().content()), request, clientKey, clock.instant())) {
                 case RegistrationRule.Denied(String reason) -> denied(reason);
                 case RegistrationRule.Accepted(Document changed) ->
-                        commit(
-                                member,
-                                Write.update(secret.get().key(), changed, secret.get().revision()),
-                                key);
+                        commit(member, Write.replace(secret.get(), changed), key);
             };
         } catch (DocumentException | IllegalArgumentException | GeneralSecurityException e) {
             return new Reply(400, "the registration does not parse: " + e.getMessage());
@@ -108,10 +104,10 @@ public final class AgentRegistry {
     }
 
     private Optional<StoredObject> credentialsSecret(ClusterName member) {
-        return store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
+        return store.getLocal(MemberCluster.key(member))
                 .map(object -> MemberCluster.read(object.content()).spec())
                 .filter(spec -> spec.mode() == ConnectionMode.Pull)
                 .flatMap(MemberCluster.Spec::credentialsRef)
-                .flatMap(reference -> store.get(reference.key(), ReadConsistency.LOCAL));
+                .flatMap(reference -> store.getLocal(reference.key()));
     }
 }

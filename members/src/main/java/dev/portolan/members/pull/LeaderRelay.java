@@ -11,7 +11,6 @@ import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -135,7 +134,7 @@ public final class LeaderRelay {
         identity.peerHost()
                 .filter(host -> !host.equals(address.host()))
                 .ifPresent(host -> lease.withObject("/metadata/annotations").put(PEER_HOST, host));
-        Optional<StoredObject> existing = store.get(LEASE, ReadConsistency.LOCAL);
+        Optional<StoredObject> existing = store.getLocal(LEASE);
         return store.write(Write.createOrUpdate(LEASE, Document.wrap(lease), existing))
                 instanceof WriteOutcome.Written;
     }
@@ -144,7 +143,7 @@ public final class LeaderRelay {
     Future<WebSocket> connect(ClusterName member) {
         return Future.succeededFuture()
                 .compose(_ -> {
-                    Optional<StoredObject> lease = store.get(LEASE, ReadConsistency.LOCAL);
+                    Optional<StoredObject> lease = store.getLocal(LEASE);
                     if (lease.isEmpty()) {
                         throw new IllegalStateException("no agent has connected to the leader");
                     }

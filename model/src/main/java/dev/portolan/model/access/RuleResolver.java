@@ -3,7 +3,6 @@ package dev.portolan.model.access;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -63,13 +62,7 @@ public final class RuleResolver {
     /** Creates a resolver over this node's copy of the store. */
     public static RuleResolver backedBy(
             ResourceStore store, BiConsumer<Document, DocumentException> onUnreadable) {
-        return new RuleResolver(
-                (type, namespace) ->
-                        store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                                .map(StoredObject::content)
-                                .toList(),
-                key -> store.get(key, ReadConsistency.LOCAL).map(StoredObject::content),
-                onUnreadable);
+        return new RuleResolver(store::localContents, store::localContent, onUnreadable);
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -199,7 +198,7 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
 
     /** Reads this node's copy. */
     public static ControlState in(ResourceStore store) {
-        return of(store.get(KEY, ReadConsistency.LOCAL));
+        return of(store.getLocal(KEY));
     }
 
     public boolean isStale() {

@@ -7,7 +7,6 @@ import com.google.common.hash.Hashing;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -33,8 +32,7 @@ public record FederationKey(Optional<SecretData> secret) {
     /** Reads this node's copy. */
     public static FederationKey in(ResourceStore store) {
         return new FederationKey(
-                store.get(SECRET, ReadConsistency.LOCAL)
-                        .map(stored -> new SecretData(stored.content())));
+                store.getLocal(SECRET).map(stored -> new SecretData(stored.content())));
     }
 
     public static Document newSecret(RandomGenerator random, Instant now) {

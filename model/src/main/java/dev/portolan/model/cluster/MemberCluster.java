@@ -170,27 +170,7 @@ public record MemberCluster(
 
         public static final int MAX_STRAYS = 500;
 
-        public static final Status UNKNOWN =
-                new Status(
-                        List.of(),
-                        "",
-                        Set.of(),
-                        List.of(),
-                        ResourceVector.ZERO,
-                        ResourceVector.ZERO,
-                        List.of(),
-                        List.of(),
-                        Optional.empty(),
-                        List.of(),
-                        "",
-                        "",
-                        Optional.empty(),
-                        List.of(),
-                        Optional.empty(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        List.of());
+        public static final Status UNKNOWN = Document.empty().read(Status.class);
 
         public Status {
             conditions = List.copyOf(conditions);

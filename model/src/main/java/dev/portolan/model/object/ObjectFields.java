@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Typed readers for standard fields of Kubernetes objects. An absent field reads as empty. */
 public final class ObjectFields {
@@ -58,6 +59,11 @@ public final class ObjectFields {
         } catch (DocumentException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Decodes those objects that {@link #tryRead} can. */
+    public static <T> Stream<T> readable(List<Document> objects, Function<Document, T> reader) {
+        return objects.stream().flatMap(object -> tryRead(object, reader).stream());
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.portolan.model.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -16,12 +17,18 @@ public final class ObjectSkeleton {
 
     /** Omits {@code metadata.namespace} for {@link Namespace#NONE}. */
     public static ObjectNode of(String apiVersion, String kind, Namespace namespace, String name) {
-        ObjectNode root =
-                Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
+        ObjectNode root = Json.object(apiVersion, kind);
         ObjectNode metadata = root.putObject("metadata").put("name", name);
         if (!namespace.isNone()) {
             metadata.put("namespace", namespace.name());
         }
         return root;
+    }
+
+    /** Appends an owner reference to an object, and returns the reference. */
+    public static ObjectNode addOwner(ObjectNode root, Document owner) {
+        ObjectNode reference = Json.object(owner.apiVersion(), owner.kind());
+        root.withArray("/metadata/ownerReferences").add(reference);
+        return reference.put("name", owner.name()).put("uid", owner.uid());
     }
 }

@@ -56,37 +56,6 @@ public record Plan(
         boolean requestsHeld,
         List<HardLimit> quotaLimits)
         implements PlanBuilder.With {
-    /** Creates a plan that leaves the ordinals to the template. */
-    public Plan(
-            Workload workload,
-            PlacementPolicy policy,
-            Revision basedOn,
-            List<ClusterReplicas> clusters,
-            int unplaced,
-            long violations,
-            boolean capacityLimited,
-            List<PlacementVerdict> verdicts,
-            List<PlacementVerdict> topVerdicts,
-            Map<String, Integer> refusals,
-            String reason,
-            String moveCause) {
-        this(
-                workload,
-                policy,
-                basedOn,
-                clusters,
-                unplaced,
-                violations,
-                capacityLimited,
-                verdicts,
-                topVerdicts,
-                refusals,
-                reason,
-                moveCause,
-                Map.of(),
-                false,
-                List.of());
-    }
 
     public Plan {
         ordinals = Map.copyOf(ordinals);

@@ -2,10 +2,8 @@ package dev.portolan.model.policy;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,12 +45,7 @@ public record OverridePolicies(List<OverridePolicy> policies) {
 
     /** Reads the policies from this node's state. */
     public static OverridePolicies in(Namespace namespace, ResourceStore store) {
-        return in(
-                namespace,
-                (type, scope) ->
-                        store.list(type, scope, ReadConsistency.LOCAL).items().stream()
-                                .map(StoredObject::content)
-                                .toList());
+        return in(namespace, store::localContents);
     }
 
     /** Returns the policies after one has been created or replaced. */

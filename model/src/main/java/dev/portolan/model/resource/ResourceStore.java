@@ -28,6 +28,26 @@ public interface ResourceStore {
      */
     ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level);
 
+    /** Returns an object from this node's copy, which may lag behind the leader's. */
+    default Optional<StoredObject> getLocal(ResourceKey key) {
+        return get(key, ReadConsistency.LOCAL);
+    }
+
+    /** Returns the content of the object that {@link #getLocal} finds. */
+    default Optional<Document> localContent(ResourceKey key) {
+        return getLocal(key).map(StoredObject::content);
+    }
+
+    /** Lists objects from this node's copy, which may lag behind the leader's. */
+    default List<StoredObject> listLocal(ResourceType type, Namespace namespace) {
+        return list(type, namespace, ReadConsistency.LOCAL).items();
+    }
+
+    /** Returns the contents of the objects that {@link #listLocal} finds. */
+    default List<Document> localContents(ResourceType type, Namespace namespace) {
+        return listLocal(type, namespace).stream().map(StoredObject::content).toList();
+    }
+
     /**
      * Lists the objects as of a past revision.
      *

@@ -1,9 +1,12 @@
 package dev.portolan.model.resource;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableSortedMap;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One operation in a transaction of the {@link ResourceStore}. The content never includes a
@@ -45,6 +48,21 @@ public sealed interface Write {
 
     static Write update(ResourceKey key, Document content, Revision expected) {
         return new Update(key, content, Optional.of(expected));
+    }
+
+    /** Returns an update that conflicts if the object has changed since it was read. */
+    static Write replace(StoredObject read, Document content) {
+        return update(read.key(), content, read.revision());
+    }
+
+    /** Returns a {@link #replace} with a changed copy of the object. */
+    static Write edit(StoredObject read, Consumer<ObjectNode> change) {
+        return replace(read, read.content().edit(change));
+    }
+
+    /** Returns a {@link #replace} of only the status. */
+    static Write status(StoredObject read, JsonNode status) {
+        return edit(read, root -> root.set("status", status));
     }
 
     /** Returns an update of the object as it was read, or a creation if there was none. */

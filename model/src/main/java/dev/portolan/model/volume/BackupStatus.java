@@ -1,5 +1,7 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.resource.Document;
+
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.time.Instant;
@@ -26,15 +28,7 @@ public record BackupStatus(
         Optional<Answer> answer,
         Optional<Answer> download)
         implements BackupStatusBuilder.With {
-    public static final BackupStatus NONE =
-            new BackupStatus(
-                    "",
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
+    public static final BackupStatus NONE = Document.empty().read(BackupStatus.class);
 
     /**
      * A fault in a backup.

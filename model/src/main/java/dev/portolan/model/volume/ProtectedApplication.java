@@ -160,26 +160,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         /** The reason of {@link #AVAILABLE} while the workload asks for no pod. */
         public static final String SCALED_TO_ZERO = "ScaledToZero";
 
-        public static final Status EMPTY =
-                new Status(
-                        Optional.empty(),
-                        Epoch.NONE,
-                        "",
-                        "",
-                        List.of(),
-                        List.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        Map.of(),
-                        "",
-                        "",
-                        Optional.empty(),
-                        Optional.empty(),
-                        "");
+        public static final Status EMPTY = Document.empty().read(Status.class);
 
         public Status {
             epoch = epoch == null ? Epoch.NONE : epoch;

@@ -115,18 +115,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             List<Condition> conditions,
             Map<String, RestorePoint> restorePoints)
             implements RecoveryOperationStatusBuilder.With {
-        public static final Status PENDING =
-                new Status(
-                        Phase.Pending,
-                        "",
-                        Optional.empty(),
-                        Map.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        Map.of());
+        public static final Status PENDING = Document.empty().read(Status.class);
 
         public Status {
             phase = phase == null ? Phase.Pending : phase;

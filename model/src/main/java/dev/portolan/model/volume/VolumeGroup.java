@@ -101,30 +101,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             mover = mover == null ? MoverSettings.DEFAULT : mover;
         }
 
-        /** Returns a spec that only assigns a role. */
-        public static Spec of(GroupName group, Role role, List<String> claims, Epoch epoch) {
-            return new Spec(
-                    group.toString(),
-                    role,
-                    claims,
-                    epoch,
-                    new Term(0),
-                    Optional.empty(),
-                    List.of(),
-                    0,
-                    0,
-                    Optional.empty(),
-                    List.of(),
-                    Workload.DEFAULT,
-                    Optional.empty(),
-                    List.of(),
-                    MoverSettings.DEFAULT,
-                    Optional.empty(),
-                    "",
-                    Optional.empty(),
-                    "");
-        }
-
         /** Returns the fields that a member must not forge. */
         public List<?> grant() {
             return List.of(group, epoch, primary.map(ClusterName::value).orElse(""));

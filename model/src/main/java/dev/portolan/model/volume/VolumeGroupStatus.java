@@ -2,6 +2,7 @@ package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.volume.VolumeGroup.LeaseStatus;
 import dev.portolan.model.volume.VolumeGroup.StepDown;
@@ -58,29 +59,7 @@ public record VolumeGroupStatus(
         BackupStatus backup,
         String hookFailure)
         implements VolumeGroupStatusBuilder.With {
-    public static final VolumeGroupStatus EMPTY =
-            new VolumeGroupStatus(
-                    Epoch.NONE,
-                    false,
-                    Generation.NONE,
-                    Optional.empty(),
-                    false,
-                    SnapshotConsistency.Crash,
-                    Map.of(),
-                    List.of(),
-                    0,
-                    "",
-                    Epoch.NONE,
-                    Optional.empty(),
-                    0,
-                    LeaseStatus.NONE,
-                    VolumeGroupHost.NONE,
-                    List.of(),
-                    RestorePoint.Report.NONE,
-                    Optional.empty(),
-                    TrialResult.NONE,
-                    BackupStatus.NONE,
-                    "");
+    public static final VolumeGroupStatus EMPTY = Document.empty().read(VolumeGroupStatus.class);
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;

@@ -34,12 +34,10 @@ public final class OrphanFinalizer {
      * deletion.
      */
     public static Write remove(StoredObject template) {
-        return Write.update(
-                template.key(),
-                template.content()
-                        .edit(root ->
-                                root.withArray("/metadata/finalizers")
-                                        .removeIf(entry -> entry.asText().equals(NAME))),
-                template.revision());
+        return Write.edit(
+                template,
+                root ->
+                        root.withArray("/metadata/finalizers")
+                                .removeIf(entry -> entry.asText().equals(NAME)));
     }
 }

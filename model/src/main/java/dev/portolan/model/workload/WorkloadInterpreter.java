@@ -229,11 +229,7 @@ public record WorkloadInterpreter(
      */
     private Map<String, JsonNode> authored(Document template) {
         requireReadable(template);
-        ObjectNode object =
-                Json.mapper()
-                        .createObjectNode()
-                        .put("apiVersion", template.apiVersion())
-                        .put("kind", template.kind());
+        ObjectNode object = Json.object(template.apiVersion(), template.kind());
         ObjectNode metadata = object.putObject("metadata");
         for (String field : List.of("name", "namespace", "labels", "annotations")) {
             if (template.has("metadata", field)) {

@@ -12,6 +12,8 @@ import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,12 +27,14 @@ import java.util.Set;
  * @param finding the obstacle to report in an event
  * @param holds the reasons for which the object keeps the dependencies of its namespace
  */
+@RecordBuilder
 public record CopyPlan(
         Action action,
         Optional<Wait> remainder,
         Optional<Set<String>> newDriftBaseline,
         Optional<ControlFinding> finding,
-        Set<DependencyHold> holds) {
+        Set<DependencyHold> holds)
+        implements CopyPlanBuilder.With {
     static final CopyPlan NOTHING = of(new Nothing());
 
     /** The one thing to do. */
@@ -95,28 +99,17 @@ public record CopyPlan(
     /** Returns the plan with a reason to wait, unless it has one. */
     CopyPlan thenWaiting(Wait wait) {
         return writes()
-                ? new CopyPlan(
-                        action,
-                        Optional.of(remainder.orElse(wait)),
-                        newDriftBaseline,
-                        finding,
-                        holds)
-                : new CopyPlan(
-                        waiting().orElse(wait), Optional.empty(), newDriftBaseline, finding, holds);
+                ? withRemainder(Optional.of(remainder.orElse(wait)))
+                : withAction(waiting().orElse(wait)).withRemainder(Optional.empty());
     }
 
     /** Returns the plan with a finding, unless it has one. */
     CopyPlan reporting(Optional<ControlFinding> found) {
-        return new CopyPlan(action, remainder, newDriftBaseline, finding.or(() -> found), holds);
+        return withFinding(finding.or(() -> found));
     }
 
     CopyPlan holding(DependencyHold hold) {
-        return new CopyPlan(
-                action, remainder, newDriftBaseline, finding, Sets.union(holds, Set.of(hold)));
-    }
-
-    CopyPlan withDriftBaseline(Optional<Set<String>> baseline) {
-        return new CopyPlan(action, remainder, baseline, finding, holds);
+        return withHolds(Sets.union(holds, Set.of(hold)));
     }
 
     /** Returns the step that comes before this one, with the same observations. */

@@ -42,13 +42,6 @@ public record DesiredObjectFactory(
         BiFunction<ResourceType, Namespace, List<Document>> lister,
         Function<ResourceKey, Optional<VolumeProtection>> protections,
         Function<ResourceKey, Set<ClusterName>> drillMembers) {
-    /**
-     * Creates a builder for a federation without protected applications, override policies and
-     * quotas.
-     */
-    public DesiredObjectFactory(Function<ResourceKey, Optional<StoredObject>> objects) {
-        this(objects, (_, _) -> List.of(), _ -> Optional.empty(), _ -> Set.of());
-    }
 
     /** Builds all objects of some Placements, as if there were no others. */
     public Map<ResourceKey, DesiredObject> buildAll(List<PlacedWorkload> placements) {

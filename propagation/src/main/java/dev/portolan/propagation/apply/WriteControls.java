@@ -30,7 +30,7 @@ final class WriteControls {
                 .map(this::plan)
                 .orElse(CopyPlan.NOTHING)
                 .reporting(difference.finding())
-                .withDriftBaseline(difference.newBaseline());
+                .withNewDriftBaseline(difference.newBaseline());
     }
 
     CopyPlan plan(CopyPlan.Apply apply) {

@@ -9,7 +9,6 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -105,7 +104,7 @@ public record FederationSnapshot(
                                     .map(member ->
                                             MemberService.key(
                                                     service.namespace(), service.name(), member)))
-                    .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                    .flatMap(key -> store.getLocal(key).stream())
                     .forEach(object -> objects.put(object.key(), object));
             return new ServiceIndex()
                     .update(PersistentMap.copyOf(objects), objects.keySet())
@@ -119,8 +118,7 @@ public record FederationSnapshot(
         Map<ResourceKey, StoredObject> objects = new HashMap<>();
         store.types().stream()
                 .filter(FederationSnapshot::includes)
-                .flatMap(type ->
-                        store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream())
+                .flatMap(type -> store.listLocal(type, Namespace.NONE).stream())
                 .forEach(object -> objects.put(object.key(), object));
         return new FederationIndex().update(PersistentMap.copyOf(objects));
     }

@@ -8,7 +8,6 @@ import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.policy.RolloutRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -298,7 +297,7 @@ public final class CopyComparison {
                                     && placement.configuration().contains(key)))
                     && placement
                             .policyKey()
-                            .flatMap(policy -> afterStore.get(policy, ReadConsistency.LOCAL))
+                            .flatMap(policy -> afterStore.getLocal(policy))
                             .flatMap(policy -> RolloutRule.read(policy.content()))
                             .isPresent()) {
                 notes.add(

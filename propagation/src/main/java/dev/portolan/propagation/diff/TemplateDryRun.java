@@ -11,7 +11,6 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
@@ -115,7 +114,6 @@ public final class TemplateDryRun implements MemberDryRun {
     }
 
     private Optional<Document> memberCluster(ClusterName member) {
-        return store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
-                .map(StoredObject::content);
+        return store.localContent(MemberCluster.key(member));
     }
 }

@@ -7,7 +7,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoredObject;
@@ -39,7 +38,7 @@ public record LeaderContext(
     /** Records an event about a MemberCluster, if it exists. */
     public void recordOnMember(
             ClusterName member, EventSink.Severity severity, String reason, String message) {
-        store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
+        store.getLocal(MemberCluster.key(member))
                 .ifPresent(object -> events.record(object, severity, reason, message));
     }
 
@@ -76,7 +75,7 @@ public record LeaderContext(
      * then conflict, and the next snapshot will announce the change.
      */
     public boolean isOutdated(FederationSnapshot snapshot, ResourceKey key) {
-        return !store.get(key, ReadConsistency.LOCAL)
+        return !store.getLocal(key)
                 .map(StoredObject::revision)
                 .equals(snapshot.objects().find(key).map(StoredObject::revision));
     }

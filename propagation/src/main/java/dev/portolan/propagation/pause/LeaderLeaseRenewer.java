@@ -11,7 +11,6 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
@@ -87,7 +86,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
      */
     private static boolean pauseIfOvertaken(
             LeaderContext leader, ClusterName member, Optional<LeaderLease> lease) {
-        Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
+        Optional<StoredObject> stored = leader.store().getLocal(ControlState.KEY);
         ControlState control = ControlState.of(stored);
         if (control.isStale()
                 || lease.isEmpty()
@@ -196,7 +195,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
      * if a member was changed, so an idle log stays idle.
      */
     private synchronized Optional<Leader> recordAnnouncement() {
-        Optional<StoredObject> stored = leader.store().get(ControlState.KEY, ReadConsistency.LOCAL);
+        Optional<StoredObject> stored = leader.store().getLocal(ControlState.KEY);
         ControlState control = ControlState.of(stored);
         List<Leader> leaders = new ArrayList<>(control.status().leaders());
         Optional<Leader> recorded =

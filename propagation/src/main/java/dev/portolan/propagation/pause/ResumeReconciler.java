@@ -19,7 +19,6 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
@@ -195,7 +194,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
     private boolean hasUnknownGroup(ClusterName name) {
         return GroupReport.in(members, List.of(name))
                 .map(report -> VolumeGroup.leaseKey(report.name()))
-                .anyMatch(lease -> leader.store().get(lease, ReadConsistency.LOCAL).isEmpty());
+                .anyMatch(lease -> leader.store().getLocal(lease).isEmpty());
     }
 
     private boolean isListed(ClusterName name, FederationSnapshot snapshot) {
@@ -305,7 +304,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                 .backup()
                 .flatMap(BackupTask::rule)
                 .map(rule -> BackupLocation.key(rule.location()))
-                .filter(key -> leader.store().get(key, ReadConsistency.LOCAL).isEmpty())
+                .filter(key -> leader.store().getLocal(key).isEmpty())
                 .map(_ -> Reason.UnknownLocation);
     }
 }

@@ -23,7 +23,6 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
@@ -296,6 +295,6 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
     }
 
     private Optional<StoredObject> find(ResourceKey key) {
-        return leader.store().get(key, ReadConsistency.LOCAL);
+        return leader.store().getLocal(key);
     }
 }

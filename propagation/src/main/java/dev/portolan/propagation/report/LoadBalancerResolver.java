@@ -8,7 +8,6 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -78,11 +77,11 @@ public final class LoadBalancerResolver implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        List<String> hosts = hostsOf(store.get(key, ReadConsistency.LOCAL));
+        List<String> hosts = hostsOf(store.getLocal(key));
         List<String> problems = new ArrayList<>();
         List<String> addresses = resolve(hosts, problems);
         // The endpoints may have changed during a slow lookup.
-        Optional<StoredObject> current = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> current = store.getLocal(key);
         if (hosts.isEmpty() || !hostsOf(current).equals(hosts)) {
             unresolved.remove(key);
             return ReconcileResult.DONE;

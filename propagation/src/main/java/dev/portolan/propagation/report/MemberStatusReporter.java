@@ -162,7 +162,7 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
     private boolean write(StoredObject before, MemberCluster.Status status) {
         Document after = MemberClusterStatusBuilder.withStatus(before.content(), status);
         try {
-            return leader.store().write(Write.update(before.key(), after, before.revision()))
+            return leader.store().write(Write.replace(before, after))
                     instanceof WriteOutcome.Written;
         } catch (StoreException e) {
             if (!e.isRefusal()) {

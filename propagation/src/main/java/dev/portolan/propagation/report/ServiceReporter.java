@@ -7,7 +7,6 @@ import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceStore;
@@ -99,10 +98,7 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
         keysOf(change.member(), change.changedKeys(MemberView::services)).forEach(enqueue);
         if (change.changes(MemberView::observed)) {
             ResourceStore store = leader.store();
-            store
-                    .list(ResourceType.MEMBER_SERVICES, Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
-                    .stream()
+            store.listLocal(ResourceType.MEMBER_SERVICES, Namespace.NONE).stream()
                     .map(StoredObject::key)
                     .filter(key -> key.name().endsWith("." + change.member()))
                     .forEach(enqueue);
@@ -124,7 +120,7 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
     }
 
     private ReconcileResult reconcile(ResourceKey key, FederationSnapshot snapshot) {
-        Optional<StoredObject> stored = leader.store().get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> stored = leader.store().getLocal(key);
         Optional<ResourceKey> route =
                 RouteReference.reportedBy(key).filter(snapshot.services().routes()::contains);
         Optional<MemberService.Spec> routeReport =

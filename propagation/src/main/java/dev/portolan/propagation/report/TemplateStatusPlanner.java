@@ -110,7 +110,7 @@ final class TemplateStatusPlanner {
         return new ControlConditions(snapshot, views, now)
                 .next(judged.orElse(stored.content()), placement, desired.template())
                 .or(() -> judged)
-                .map(changed -> update(stored, changed));
+                .map(changed -> Write.replace(stored, changed));
     }
 
     ApplicationFailover.Result failover(ResourceKey key) {
@@ -142,7 +142,7 @@ final class TemplateStatusPlanner {
             return Optional.empty(); // The status of one version does not fit another.
         }
         return TemplateStatusAggregator.next(input)
-                .map(changed -> update(desired.template(), changed));
+                .map(changed -> Write.replace(desired.template(), changed));
     }
 
     /**
@@ -175,9 +175,5 @@ final class TemplateStatusPlanner {
         } catch (OverrideFailure e) {
             return false; // Propagation reports the failure.
         }
-    }
-
-    private static Write update(StoredObject before, Document after) {
-        return Write.update(before.key(), after, before.revision());
     }
 }

@@ -2,6 +2,7 @@ package dev.portolan.propagation.rollout;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -39,7 +40,7 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
         version.snapshots()
                 .forEach((name, snapshot) -> {
                     ResourceKey key = RolloutSnapshot.key(namespace, name);
-                    if (store.get(key, ReadConsistency.LOCAL).isEmpty()) {
+                    if (store.getLocal(key).isEmpty()) {
                         Document secret = SystemObjects.create("v1", "Secret", key, now);
                         var _ = limitedStore.write(Write.create(key, snapshot.writeTo(secret)));
                     }
@@ -66,13 +67,8 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
     }
 
     private static void setOwner(ObjectNode root, Document workload) {
-        root.withObject("/metadata")
-                .putArray("ownerReferences")
-                .addObject()
-                .put("apiVersion", workload.apiVersion())
-                .put("kind", workload.kind())
-                .put("name", workload.name())
-                .put("uid", workload.uid());
+        root.withObject("/metadata").remove("ownerReferences");
+        ObjectSkeleton.addOwner(root, workload);
     }
 
     void delete(StoredObject object) {
@@ -82,7 +78,7 @@ record RolloutWriter(ResourceStore store, ResourceStore limitedStore) {
     /** Deletes the unused snapshots of a namespace. */
     void sweep(Namespace namespace) {
         List<StoredObject> snapshots =
-                store.list(ResourceType.SECRETS, namespace, ReadConsistency.LOCAL).items().stream()
+                store.listLocal(ResourceType.SECRETS, namespace).stream()
                         .filter(secret -> RolloutSnapshot.isKey(secret.key()))
                         .toList();
         if (snapshots.isEmpty()) {

@@ -6,7 +6,6 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -122,7 +121,7 @@ final class RunningVersion {
 
     private Optional<StoredObject> read(ResourceKey key, Revision revision) {
         Optional<StoredObject> found =
-                store.get(key, ReadConsistency.LOCAL)
+                store.getLocal(key)
                         .filter(current -> !current.revision().isAfter(revision))
                         .or(() ->
                                 store.listAt(key.type(), key.namespace(), revision).items().stream()

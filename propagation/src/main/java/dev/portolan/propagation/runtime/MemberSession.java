@@ -9,7 +9,6 @@ import dev.portolan.members.health.MemberProber;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberObserver;
@@ -55,8 +54,8 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
         Supplier<Optional<MemberCluster>> stored =
                 () ->
                         leader.store()
-                                .get(MemberCluster.key(member), ReadConsistency.LOCAL)
-                                .map(object -> MemberCluster.read(object.content()));
+                                .localContent(MemberCluster.key(member))
+                                .map(MemberCluster::read);
         return new MemberSession(
                 connection,
                 observer,

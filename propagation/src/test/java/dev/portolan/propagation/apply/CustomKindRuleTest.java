@@ -140,7 +140,11 @@ class CustomKindRuleTest {
         DesiredState desired =
                 TestDesiredStates.of(
                         TestDesiredStates.build(
-                                        new DesiredObjectFactory(objects),
+                                        new DesiredObjectFactory(
+                                                objects,
+                                                (_, _) -> List.of(),
+                                                _ -> Optional.empty(),
+                                                _ -> Set.of()),
                                         placements,
                                         DEFINITION.content())
                                 .values(),

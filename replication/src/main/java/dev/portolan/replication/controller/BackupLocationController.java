@@ -377,11 +377,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         }
         return Optional.of(status)
                 .filter(next -> !next.equals(before))
-                .map(next ->
-                        Write.update(
-                                stored.key(),
-                                stored.content().edit(root -> root.set("status", Json.tree(next))),
-                                stored.revision()));
+                .map(next -> Write.status(stored, Json.tree(next)));
     }
 
     private static BackupLocation.Status with(BackupLocation.Status status, Condition condition) {
@@ -428,11 +424,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                                 now())
                                         .edit(edit)));
             } else if (!before.backup().status().equals(status)) {
-                writes.add(
-                        Write.update(
-                                key,
-                                before.stored().content().edit(edit),
-                                before.stored().revision()));
+                writes.add(Write.edit(before.stored(), edit));
             }
         });
         unseen.forEach((key, listed) -> writes.add(Write.delete(key, listed.stored().revision())));

@@ -17,7 +17,6 @@ import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -36,7 +35,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,7 +58,7 @@ public final class ReplicationControllers {
             EventSink events,
             InstantSource clock) {
         Optional<StoredObject> get(ResourceKey key) {
-            return store.get(key, ReadConsistency.LOCAL);
+            return store.getLocal(key);
         }
 
         Optional<MemberCluster> member(ResourceKey key) {
@@ -68,7 +66,7 @@ public final class ReplicationControllers {
         }
 
         List<StoredObject> list(ResourceType type, Namespace namespace) {
-            return store.list(type, namespace, ReadConsistency.LOCAL).items();
+            return store.listLocal(type, namespace);
         }
 
         Stream<MemberCluster> allMembers() {
@@ -89,8 +87,7 @@ public final class ReplicationControllers {
          * reconciliation then starts from the newer version.
          */
         boolean update(StoredObject stored, Consumer<ObjectNode> change) {
-            Write write =
-                    Write.update(stored.key(), stored.content().edit(change), stored.revision());
+            Write write = Write.edit(stored, change);
             return store.write(write) instanceof WriteOutcome.Written;
         }
     }
@@ -98,14 +95,9 @@ public final class ReplicationControllers {
     /**
      * Returns the controllers. Each key has its own worker, so a slow member delays only the work
      * that needs it.
-     */
-    public static List<Controller<ResourceKey>> of(Ports ports, ReplicationOptions options) {
-        return of(
-                ports, options, Ticker.systemTicker(), Executors.newVirtualThreadPerTaskExecutor());
-    }
-
-    /**
-     * Returns the controllers on a given monotonic clock, and an executor for parallel requests.
+     *
+     * @param ticker the monotonic clock
+     * @param requests runs the requests to several members at once
      */
     public static List<Controller<ResourceKey>> of(
             Ports ports, ReplicationOptions options, Ticker ticker, ExecutorService requests) {

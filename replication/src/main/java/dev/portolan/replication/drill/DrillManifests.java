@@ -172,14 +172,7 @@ public final class DrillManifests {
      * it.
      */
     static Document ownedBy(Document object, Document owner) {
-        return object.edit(root ->
-                root.withArray("/metadata/ownerReferences")
-                        .addObject()
-                        .put("apiVersion", owner.apiVersion())
-                        .put("kind", owner.kind())
-                        .put("name", owner.name())
-                        .put("uid", owner.uid())
-                        .put("controller", true));
+        return object.edit(root -> ObjectSkeleton.addOwner(root, owner).put("controller", true));
     }
 
     private static String groupName(VolumeGroup group) {

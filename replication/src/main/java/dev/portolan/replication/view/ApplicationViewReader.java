@@ -19,7 +19,6 @@ import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -202,7 +201,8 @@ public final class ApplicationViewReader {
             GroupSource source)
             throws InterruptedException {
         WorkloadRef ref = application.workloadRef();
-        Optional<Document> workload = get(application.workloadKey()).map(StoredObject::content);
+        Optional<Document> workload =
+                store.getLocal(application.workloadKey()).map(StoredObject::content);
         VolumeGroupLayout layout =
                 VolumeGroupLayout.of(
                         application,
@@ -224,7 +224,8 @@ public final class ApplicationViewReader {
         // The decision to stop the application must not rest on an old verdict.
         boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
         Optional<Placement> placement =
-                get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read));
+                store.getLocal(Placement.key(ref))
+                        .flatMap(stored -> parse(stored, Placement::read));
         Optional<ReplicationPolicy> policy = policyOf(application);
         Map<ClusterName, CopyCheck> copyChecks =
                 workload.isEmpty()
@@ -296,7 +297,7 @@ public final class ApplicationViewReader {
         }
         return placement
                 .flatMap(Placement::policyKey)
-                .flatMap(this::get)
+                .flatMap(store::getLocal)
                 .flatMap(policy -> parse(policy, PolicyAuthor::of))
                 .map(author ->
                         author.map(user -> PlacePermission.of(rules, user, application.namespace()))
@@ -419,8 +420,9 @@ public final class ApplicationViewReader {
     }
 
     private Optional<ReplicationPolicy> policyOf(ProtectedApplication application) {
-        return get(ResourceKey.of(
-                        ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
+        return store.getLocal(
+                        ResourceKey.of(
+                                ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
                 .flatMap(stored -> parse(stored, ReplicationPolicy::read));
     }
 
@@ -522,7 +524,7 @@ public final class ApplicationViewReader {
      * that needs it fails to create it, and has no effect.
      */
     private Optional<ObservedLease> leaseOf(GroupName group) {
-        return get(VolumeGroup.leaseKey(group))
+        return store.getLocal(VolumeGroup.leaseKey(group))
                 .flatMap(stored ->
                         parse(stored, VolumeLease::read)
                                 .filter(lease -> lease.group().equals(group))
@@ -550,16 +552,12 @@ public final class ApplicationViewReader {
     }
 
     private Optional<Document> claim(Namespace namespace, String name) {
-        return get(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, name))
+        return store.getLocal(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, name))
                 .map(StoredObject::content);
     }
 
-    private Optional<StoredObject> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL);
-    }
-
     private Stream<StoredObject> list(ResourceType type, Namespace namespace) {
-        return store.list(type, namespace, ReadConsistency.LOCAL).items().stream();
+        return store.listLocal(type, namespace).stream();
     }
 
     /**

@@ -6,10 +6,8 @@ import com.google.common.collect.Maps;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BackupProblem;
 import dev.portolan.model.volume.BackupRule;
@@ -72,16 +70,10 @@ public record BackupView(
         List<VolumeBackup> catalog =
                 sources.isEmpty()
                         ? List.of()
-                        : store
-                                .list(
-                                        ResourceType.VOLUME_BACKUPS,
-                                        Namespace.NONE,
-                                        ReadConsistency.LOCAL)
-                                .items()
-                                .stream()
-                                .flatMap(stored ->
-                                        ObjectFields.tryRead(stored.content(), VolumeBackup::read)
-                                                .stream())
+                        : ObjectFields.readable(
+                                        store.localContents(
+                                                ResourceType.VOLUME_BACKUPS, Namespace.NONE),
+                                        VolumeBackup::read)
                                 .filter(backup -> sources.contains(backup.application()))
                                 .toList();
         Set<String> names = new HashSet<>();
@@ -115,7 +107,7 @@ public record BackupView(
     /** Returns the state of a location. */
     public static Location locate(ResourceStore store, String name) {
         BackupLocation location =
-                store.get(BackupLocation.key(name), ReadConsistency.LOCAL)
+                store.getLocal(BackupLocation.key(name))
                         .flatMap(stored ->
                                 ObjectFields.tryRead(stored.content(), BackupLocation::read))
                         .orElse(null);
@@ -124,10 +116,7 @@ public record BackupView(
         }
         BucketAccess access;
         try {
-            access =
-                    location.access(
-                            store.get(location.secretKey(), ReadConsistency.LOCAL)
-                                    .map(StoredObject::content));
+            access = location.access(store.localContent(location.secretKey()));
         } catch (IllegalArgumentException e) {
             return unusable(
                     BackupProblem.Reason.InvalidSecret, name, String.valueOf(e.getMessage()));

@@ -12,11 +12,9 @@ import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -58,7 +56,7 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
 
     private Optional<CopyDenial> configurationDenial(
             ResourceKey key, Placement placement, MemberCluster member) {
-        Document template = get(key).orElse(null);
+        Document template = store.localContent(key).orElse(null);
         if (template == null) {
             return Optional.empty();
         }
@@ -89,11 +87,9 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
      * policy. Further rules may then mend its copy.
      */
     private boolean hasOtherRules(ResourceKey key, Document template, Placement placement) {
-        return store
-                .list(ResourceType.PLACEMENTS, key.namespace(), ReadConsistency.LOCAL)
-                .items()
-                .stream()
-                .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read).stream())
+        return ObjectFields.readable(
+                        store.localContents(ResourceType.PLACEMENTS, key.namespace()),
+                        Placement::read)
                 .anyMatch(other ->
                         places(other, template)
                                 || (other.configuration().contains(key)
@@ -114,7 +110,8 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
             Document object,
             Optional<Placement> placement,
             BiFunction<PlacementPolicy, Document, Overrides> selection) {
-        Optional<Document> policy = placement.flatMap(Placement::policyKey).flatMap(this::get);
+        Optional<Document> policy =
+                placement.flatMap(Placement::policyKey).flatMap(store::localContent);
         // The scheduler reports an unreadable policy.
         Overrides ofPlacement =
                 policy.flatMap(stored -> ObjectFields.tryRead(stored, Overrides::readPolicy))
@@ -139,9 +136,5 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
                         new OverrideResult.Failed(
                                 variant.lastPatchingRule(), member.name(), denial))
                 .orElse(result);
-    }
-
-    private Optional<Document> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.replication.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -240,7 +241,7 @@ class EpochLedgerTest {
     }
 
     private static VolumeGroup.Spec spec(Role role, long epoch) {
-        return VolumeGroup.Spec.of(
+        return VolumeGroupFixture.spec(
                 GroupName.parse("shop/orders/data"),
                 role,
                 List.of("data-orders-0"),

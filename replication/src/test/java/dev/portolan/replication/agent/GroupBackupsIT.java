@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupRule;
 import dev.portolan.model.volume.BackupStatus;
@@ -177,7 +178,7 @@ class GroupBackupsIT {
                         volume.root,
                         volume.store,
                         _ -> true);
-        return VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Primary, List.of("data"), EPOCH)
+        return VolumeGroupFixture.spec(GROUP, VolumeGroup.Role.Primary, List.of("data"), EPOCH)
                 .withBackup(
                         Optional.of(
                                 new BackupTask(

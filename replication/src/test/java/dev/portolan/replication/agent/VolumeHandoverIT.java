@@ -2,6 +2,7 @@ package dev.portolan.replication.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
@@ -55,7 +56,8 @@ class VolumeHandoverIT {
         }
         Files.writeString(volume.resolve("file"), "stale");
         var spec =
-                VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Primary, List.of("data"), new Epoch(3));
+                VolumeGroupFixture.spec(
+                        GROUP, VolumeGroup.Role.Primary, List.of("data"), new Epoch(3));
         var ports =
                 new AgentPorts(
                         member,

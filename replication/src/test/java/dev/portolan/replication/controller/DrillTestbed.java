@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ticker;
 
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
@@ -43,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -153,7 +155,12 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                         store,
                         TERM,
                         sink,
-                        ReplicationControllers.of(ports, ReplicationOptions.DEFAULTS).stream()
+                        ReplicationControllers.of(
+                                        ports,
+                                        ReplicationOptions.DEFAULTS,
+                                        Ticker.systemTicker(),
+                                        Executors.newVirtualThreadPerTaskExecutor())
+                                .stream()
                                 .filter(controller -> controller.name().startsWith("drill"))
                                 .toList());
     }

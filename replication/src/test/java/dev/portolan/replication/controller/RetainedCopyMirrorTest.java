@@ -2,6 +2,8 @@ package dev.portolan.replication.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ticker;
+
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -29,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 
 final class RetainedCopyMirrorTest {
     private static final ClusterName FRA = new ClusterName("fra");
@@ -60,7 +63,11 @@ final class RetainedCopyMirrorTest {
                         store,
                         new Term(1),
                         ports.events(),
-                        ReplicationControllers.of(ports, ReplicationOptions.DEFAULTS));
+                        ReplicationControllers.of(
+                                ports,
+                                ReplicationOptions.DEFAULTS,
+                                Ticker.systemTicker(),
+                                Executors.newVirtualThreadPerTaskExecutor()));
         driver.advance(Duration.ofMinutes(1));
         fra.reads().set(0);
     }

@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ticker;
 
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
@@ -12,6 +13,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.policy.CopyAdmission;
@@ -43,6 +45,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 
 /** The backup has fra as the primary. Since then, ams has taken over, and now asks for a vote. */
 final class StaleProtectionTest {
@@ -76,10 +79,12 @@ final class StaleProtectionTest {
                         List.of(new VolumeGroup.Target(FRA, "fra", 1)),
                         10,
                         Optional.empty());
-        put(FRA, VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Secondary, List.of("data"), EPOCH));
+        put(
+                FRA,
+                VolumeGroupFixture.spec(GROUP, VolumeGroup.Role.Secondary, List.of("data"), EPOCH));
         put(
                 AMS,
-                VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Primary, List.of("data"), EPOCH)
+                VolumeGroupFixture.spec(GROUP, VolumeGroup.Role.Primary, List.of("data"), EPOCH)
                         .withPrimary(Optional.of(AMS))
                         .withLease(Optional.of(terms)));
         ams.updateStatus(
@@ -149,7 +154,7 @@ final class StaleProtectionTest {
         fra.stallWatch();
         put(
                 FRA,
-                VolumeGroup.Spec.of(
+                VolumeGroupFixture.spec(
                         GROUP, VolumeGroup.Role.Candidate, List.of("data"), EPOCH.next()));
         assertWaits(run(), "fra knows a later epoch");
     }
@@ -190,7 +195,11 @@ final class StaleProtectionTest {
                         store,
                         new Term(1),
                         ports.events(),
-                        ReplicationControllers.of(ports, ReplicationOptions.DEFAULTS))
+                        ReplicationControllers.of(
+                                ports,
+                                ReplicationOptions.DEFAULTS,
+                                Ticker.systemTicker(),
+                                Executors.newVirtualThreadPerTaskExecutor()))
                 .advance(Duration.ofSeconds(10));
         return ProtectedApplication.read(
                         ports.get(ReplicationTestbed.APPLICATION).orElseThrow().content())

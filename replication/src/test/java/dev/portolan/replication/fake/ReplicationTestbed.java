@@ -5,6 +5,7 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 
@@ -74,6 +75,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -315,7 +317,12 @@ public final class ReplicationTestbed implements AutoCloseable {
                 ControllerRuntime.start(
                         new ControllerRuntime.Ports(store, Leadership.always(new Term(term)), sink),
                         Stream.concat(
-                                        ReplicationControllers.of(ports, options).stream(),
+                                        ReplicationControllers.of(
+                                                ports,
+                                                options,
+                                                Ticker.systemTicker(),
+                                                Executors.newVirtualThreadPerTaskExecutor())
+                                                .stream(),
                                         Stream.of(
                                                 BackupLocationController.of(
                                                         ports,
@@ -360,7 +367,10 @@ public final class ReplicationTestbed implements AutoCloseable {
                         verdicts,
                         Map.of(),
                         "",
-                        ""));
+                        "",
+                        Map.of(),
+                        false,
+                        List.of()));
     }
 
     /**

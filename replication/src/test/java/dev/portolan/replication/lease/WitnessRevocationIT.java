@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -54,7 +55,8 @@ class WitnessRevocationIT {
     })
     void refusesCertificatesThatWereIssuedBeforeTheRevocation(
             String member, int secondsLater, String vote) throws IOException {
-        var spec = VolumeGroup.Spec.of(GROUP, VolumeGroup.Role.Secondary, List.of(), new Epoch(1));
+        var spec =
+                VolumeGroupFixture.spec(GROUP, VolumeGroup.Role.Secondary, List.of(), new Epoch(1));
         var stored = new VolumeGroup(GROUP.namespace(), "db-data", spec, VolumeGroupStatus.EMPTY);
         var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         try (var _ = WitnessServer.start(listener, tls(WITNESS), _ -> Optional.of(stored));

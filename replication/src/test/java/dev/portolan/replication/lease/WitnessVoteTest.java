@@ -3,6 +3,7 @@ package dev.portolan.replication.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -47,7 +48,7 @@ class WitnessVoteTest {
                 new VolumeGroup(
                         GROUP.namespace(),
                         VolumeGroup.objectName(storedGroup),
-                        VolumeGroup.Spec.of(
+                        VolumeGroupFixture.spec(
                                         storedGroup,
                                         VolumeGroup.Role.Secondary,
                                         List.of(),

@@ -3,6 +3,7 @@ package dev.portolan.replication.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.volume.Epoch;
@@ -180,7 +181,7 @@ final class FakeNode implements NodeApi, AutoCloseable {
                         new VolumeGroup(
                                 group.name().namespace(),
                                 VolumeGroup.objectName(group.name()),
-                                VolumeGroup.Spec.of(
+                                VolumeGroupFixture.spec(
                                         group.name(),
                                         VolumeGroup.Role.Primary,
                                         group.claims(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
@@ -60,9 +61,9 @@ class FailoverFencingTest {
     private VolumeLease lease = lease(true, B);
     private boolean hasLease = true;
     private VolumeGroup.Spec specOfB =
-            VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
+            VolumeGroupFixture.spec(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
     private VolumeGroup.Spec specOfA =
-            VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), SECOND);
+            VolumeGroupFixture.spec(FencingFixture.GROUP, Role.Secondary, List.of(), SECOND);
     private VolumeGroupStatus statusOfB =
             VolumeGroupStatus.EMPTY
                     .withEpochSeen(FIRST)
@@ -200,7 +201,7 @@ class FailoverFencingTest {
                         A,
                         List.of(old, new VolumeLease.Entry(successor, true)));
         VolumeGroupStatus writing = statusOfB.withEpochSeen(FIRST).withWritable(true);
-        specOfA = VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Primary, List.of(), FIRST);
+        specOfA = VolumeGroupFixture.spec(FencingFixture.GROUP, Role.Primary, List.of(), FIRST);
 
         statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(1, 8, 0, "")));
         reconcileAt(0, 100);

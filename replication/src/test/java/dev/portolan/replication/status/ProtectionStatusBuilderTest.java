@@ -6,6 +6,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -177,7 +178,7 @@ class ProtectionStatusBuilderTest {
                 new VolumeGroup(
                         name.namespace(),
                         VolumeGroup.objectName(name),
-                        VolumeGroup.Spec.of(
+                        VolumeGroupFixture.spec(
                                 name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
                         VolumeGroupStatus.EMPTY.withHost(host));
         return new ApplicationView.GroupView(

@@ -57,7 +57,10 @@ public final class FirstFitDecider implements PlacementDecider {
                 List.of(),
                 Map.of(),
                 target.map(name -> "goes to " + name).orElse("fits nowhere"),
-                "");
+                "",
+                Map.of(),
+                false,
+                List.of());
     }
 
     private static Optional<ClusterName> currentCluster(

@@ -68,7 +68,10 @@ final class QuotaEnforcementTest {
                     List.of(),
                     Map.of(),
                     reason,
-                    "");
+                    "",
+                    Map.of(),
+                    false,
+                    List.of());
         }
     }
 

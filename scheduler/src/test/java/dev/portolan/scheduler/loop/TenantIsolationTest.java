@@ -278,7 +278,10 @@ final class TenantIsolationTest {
                                         List.of(),
                                         Map.of(),
                                         "no room",
-                                        "")
+                                        "",
+                                        Map.of(),
+                                        false,
+                                        List.of())
                                 : decider.decide(fleet, request, now);
 
         SchedulingLoopHarness successor =

@@ -51,7 +51,7 @@ final class ControllerPass {
     void update(StoredObject object, Consumer<ObjectNode> edit) {
         Document changed = object.content().edit(edit);
         if (!changed.equals(object.content())) {
-            write(Write.update(object.key(), changed, object.revision()));
+            write(Write.replace(object, changed));
         }
     }
 

@@ -3,7 +3,6 @@ package dev.portolan.simulator.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -50,8 +49,7 @@ final class ControllerSnapshot {
         Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects = new HashMap<>();
         for (ResourceType type : store.types()) {
             SortedMap<ResourceKey, StoredObject> ofType = new TreeMap<>();
-            store.list(type, Namespace.NONE, ReadConsistency.LOCAL)
-                    .items()
+            store.listLocal(type, Namespace.NONE)
                     .forEach(object -> ofType.put(object.key(), object));
             objects.put(type, ofType);
         }

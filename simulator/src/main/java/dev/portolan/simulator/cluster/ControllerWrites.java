@@ -43,13 +43,7 @@ final class ControllerWrites {
 
     /** Adds a controller owner reference to {@code owner}. */
     static void setController(ObjectNode draft, StoredObject owner) {
-        draft.withObject("/metadata")
-                .withArray("ownerReferences")
-                .addObject()
-                .put("apiVersion", owner.content().apiVersion())
-                .put("kind", owner.content().kind())
-                .put("name", owner.key().name())
-                .put("uid", owner.content().uid())
+        ObjectSkeleton.addOwner(draft, owner.content())
                 .put("controller", true)
                 .put("blockOwnerDeletion", true);
     }

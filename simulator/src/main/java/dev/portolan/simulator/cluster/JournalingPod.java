@@ -1,7 +1,6 @@
 package dev.portolan.simulator.cluster;
 
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -33,7 +32,7 @@ public record JournalingPod(String uid, Namespace namespace, String claim, Durat
 
     /** Returns all journaling pods in a member's store. */
     public static List<JournalingPod> listFrom(ResourceStore store) {
-        return store.list(ResourceType.PODS, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
+        return store.listLocal(ResourceType.PODS, Namespace.NONE).stream()
                 .filter(pod -> PodFields.isRunning(pod) && PodFields.isActive(pod))
                 .flatMap(pod -> of(pod).stream())
                 .toList();

@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -39,8 +38,7 @@ final class CompiledObjects<T> {
      * Returns the objects in the order of their names. Without any, this is one lookup in memory.
      */
     List<T> current() {
-        List<StoredObject> objects =
-                store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items();
+        List<StoredObject> objects = store.listLocal(type, Namespace.NONE);
         if (objects.isEmpty()) {
             return List.of();
         }

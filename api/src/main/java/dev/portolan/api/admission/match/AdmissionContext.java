@@ -35,8 +35,7 @@ public record AdmissionContext(ResourceStore store, KindLookup kinds, RbacAuthor
      * Reads an object. A miss is confirmed by a linearizable read, because it may deny a request.
      */
     public Optional<StoredObject> find(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL)
-                .or(() -> store.get(key, ReadConsistency.LINEARIZABLE));
+        return store.getLocal(key).or(() -> store.get(key, ReadConsistency.LINEARIZABLE));
     }
 
     /**

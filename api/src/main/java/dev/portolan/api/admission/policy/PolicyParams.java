@@ -7,7 +7,6 @@ import dev.portolan.api.admission.match.AdmissionContext;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 
@@ -74,11 +73,7 @@ final class PolicyParams {
         }
         List<StoredObject> objects =
                 ref.name().isEmpty()
-                        ? context
-                                .store()
-                                .list(kind.type(), namespace, ReadConsistency.LOCAL)
-                                .items()
-                                .stream()
+                        ? context.store().listLocal(kind.type(), namespace).stream()
                                 .filter(object -> ref.selector().matches(object.content().labels()))
                                 .toList()
                         : context.find(new ResourceKey(kind.type(), namespace, ref.name())).stream()

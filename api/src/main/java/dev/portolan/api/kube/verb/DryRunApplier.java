@@ -11,7 +11,6 @@ import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -55,8 +54,7 @@ public final class DryRunApplier {
     public Optional<WhatIf.ObjectApplied> apply(Document manifest) {
         ResourceRequest apply = applyRequest(manifest);
         ResourceKey key = apply.key();
-        Optional<Document> before =
-                store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
+        Optional<Document> before = store.localContent(key);
         if (apply.fieldManager().equals(KUBECTL)) {
             before.ifPresent(
                     object -> put(key, object.edit(DryRunApplier::takeOverClientSideApply)));
@@ -94,7 +92,7 @@ public final class DryRunApplier {
     private void put(ResourceKey key, Document object) {
         var _ =
                 store.write(
-                        store.get(key, ReadConsistency.LOCAL).isPresent()
+                        store.getLocal(key).isPresent()
                                 ? new Write.Update(key, object, Optional.empty())
                                 : Write.create(key, object));
     }

@@ -138,7 +138,7 @@ final class NamespaceDeleter {
     private List<StoredObject> objectsIn(Namespace namespace) {
         List<StoredObject> objects = new ArrayList<>();
         for (ResourceType type : store.types()) {
-            store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
+            store.listLocal(type, namespace).stream()
                     // Never delete cluster-scoped objects, even if a store includes them in a
                     // namespaced list.
                     .filter(object -> object.key().namespace().equals(namespace))

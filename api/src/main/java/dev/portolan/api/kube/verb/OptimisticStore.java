@@ -34,8 +34,7 @@ final class OptimisticStore {
      * linearizable.
      */
     Optional<StoredObject> readForAttempt(ResourceKey key, int attempt) {
-        Optional<StoredObject> local =
-                attempt == 0 ? store.get(key, ReadConsistency.LOCAL) : Optional.empty();
+        Optional<StoredObject> local = attempt == 0 ? store.getLocal(key) : Optional.empty();
         Optional<StoredObject> found = local.or(() -> store.get(key, ReadConsistency.LINEARIZABLE));
         found.ifPresent(object -> RequestCost.lockIfLargeObject(object.content()::weight));
         return found;
@@ -43,7 +42,7 @@ final class OptimisticStore {
 
     /** Reads an object that the request does not write from this node's copy. */
     Optional<StoredObject> readLocal(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL);
+        return store.getLocal(key);
     }
 
     /**
@@ -66,7 +65,7 @@ final class OptimisticStore {
      */
     Optional<StoredObject> tryReplace(StoredObject old, Document content) {
         RequestCost.chargeWrite(content::weight);
-        return tryWrite(Write.update(old.key(), content, old.revision()));
+        return tryWrite(Write.replace(old, content));
     }
 
     /**

@@ -5,7 +5,6 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -44,10 +43,7 @@ final class ProtectedDataWarnings {
             return List.of();
         }
         Namespace namespace = isNamespace ? Namespace.of(key.name()) : key.namespace();
-        return store
-                .list(ResourceType.PROTECTED_APPLICATIONS, namespace, ReadConsistency.LOCAL)
-                .items()
-                .stream()
+        return store.listLocal(ResourceType.PROTECTED_APPLICATIONS, namespace).stream()
                 .flatMap(application -> warning(key, application).stream())
                 .toList();
     }
@@ -75,9 +71,7 @@ final class ProtectedDataWarnings {
 
     private <T> List<T> list(ResourceType type, Function<Document, T> reader) {
         // An unreadable object must not block the deletion.
-        return store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
-                .flatMap(stored -> ObjectFields.tryRead(stored.content(), reader).stream())
-                .toList();
+        return ObjectFields.readable(store.localContents(type, Namespace.NONE), reader).toList();
     }
 
     private Optional<String> warning(ResourceKey deleted, StoredObject stored) {
@@ -98,9 +92,7 @@ final class ProtectedDataWarnings {
 
     private boolean mounts(StoredObject application, String claim) {
         try {
-            return store.get(
-                            ProtectedApplication.read(application.content()).workloadKey(),
-                            ReadConsistency.LOCAL)
+            return store.getLocal(ProtectedApplication.read(application.content()).workloadKey())
                     .filter(workload ->
                             workload.content()
                                     .at("spec", "template", "spec", "volumes")

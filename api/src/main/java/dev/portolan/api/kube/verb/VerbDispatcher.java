@@ -15,11 +15,9 @@ import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 
 import java.time.InstantSource;
 import java.util.List;
@@ -177,15 +175,12 @@ public final class VerbDispatcher {
         return new AdmissionCheck.ObjectLister() {
             @Override
             public List<Document> list(ResourceType type, Namespace namespace) {
-                return store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                        .map(StoredObject::content)
-                        .toList();
+                return store.localContents(type, namespace);
             }
 
             @Override
             public Optional<Document> find(ResourceType type, Namespace namespace, String name) {
-                return store.get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL)
-                        .map(StoredObject::content);
+                return store.localContent(new ResourceKey(type, namespace, name));
             }
         };
     }

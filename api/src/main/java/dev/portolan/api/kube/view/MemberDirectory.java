@@ -4,7 +4,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -24,23 +23,20 @@ final class MemberDirectory {
     /** Returns all members in name order, each with true if it is Ready. */
     Map<ClusterName, Boolean> readiness() {
         Map<ClusterName, Boolean> members = new TreeMap<>();
-        for (StoredObject object :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
-                        .items()) {
+        for (StoredObject object : store.listLocal(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)) {
             members.put(new ClusterName(object.key().name()), isReady(object));
         }
         return members;
     }
 
     boolean isReady(ClusterName member) {
-        return store.get(MemberCluster.key(member), ReadConsistency.LOCAL)
+        return store.getLocal(MemberCluster.key(member))
                 .filter(MemberDirectory::isReady)
                 .isPresent();
     }
 
     boolean exists(String name) {
-        return store.get(ResourceKey.of(ResourceType.MEMBER_CLUSTERS, name), ReadConsistency.LOCAL)
-                .isPresent();
+        return store.getLocal(ResourceKey.of(ResourceType.MEMBER_CLUSTERS, name)).isPresent();
     }
 
     private static boolean isReady(StoredObject member) {

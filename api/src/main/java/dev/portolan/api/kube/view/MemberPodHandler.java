@@ -225,11 +225,7 @@ final class MemberPodHandler {
         if (!options.dryRun()) {
             // The pod keeps its grace period: a forced deletion could leave two pods writing to one
             // volume.
-            ObjectNode body =
-                    Json.mapper()
-                            .createObjectNode()
-                            .put("apiVersion", "v1")
-                            .put("kind", "DeleteOptions");
+            ObjectNode body = Json.object("v1", "DeleteOptions");
             body.putObject("preconditions").put("uid", entry.object().content().uid());
             ports.objects().delete(pod.member(), pod.key(), Document.wrap(body));
             logAct(request, "delete", pod.member(), pod.key());

@@ -2,7 +2,6 @@ package dev.portolan.api.kube.view;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -50,17 +49,14 @@ record PodEvictor(ResourceStore store, MemberObjectSource objects, InstantSource
 
     private Optional<ResourceKey> budgetOf(Document pod) {
         Map<String, String> labels = pod.labels();
-        return store
-                .list(ResourceType.DISRUPTION_BUDGETS, pod.namespace(), ReadConsistency.LOCAL)
-                .items()
-                .stream()
+        return store.listLocal(ResourceType.DISRUPTION_BUDGETS, pod.namespace()).stream()
                 .filter(budget -> DisruptionBudget.read(budget.content()).selects(labels))
                 .map(StoredObject::key)
                 .findFirst();
     }
 
     private boolean allowsDisruption(ResourceKey budget) {
-        return store.get(budget, ReadConsistency.LOCAL)
+        return store.getLocal(budget)
                 .filter(found -> found.content().at("status", "disruptionsAllowed").asInt() > 0)
                 .isPresent();
     }

@@ -38,7 +38,7 @@ record AppliedCollection(
     public ResourceStore.Subscription subscribe(Revision from, WatchListener listener) {
         ResourceKey definition = ResourceKey.of(CRDS, type.toString());
         boolean changedBeforeStart =
-                store.get(definition, ReadConsistency.LOCAL)
+                store.getLocal(definition)
                         .filter(stored -> stored.revision().equals(definitionRevision))
                         .isEmpty();
         if (changedBeforeStart) {

@@ -153,8 +153,7 @@ final class LineProtocolServer implements Runnable {
 
     private String dump() {
         StringBuilder lines = new StringBuilder();
-        for (StoredObject object :
-                node.store().list(TYPE, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+        for (StoredObject object : node.store().listLocal(TYPE, Namespace.NONE)) {
             lines.append(object.key().name())
                     .append(' ')
                     .append(object.revision())

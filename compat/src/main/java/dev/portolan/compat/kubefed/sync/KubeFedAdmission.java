@@ -19,7 +19,6 @@ import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -61,8 +60,7 @@ public final class KubeFedAdmission implements TranslationAdmission {
     public void beforeCreate(UserIdentity caller, Namespace namespace) {
         String name = KubeFedNames.SYSTEM_NAMESPACE.name();
         if (!namespace.equals(KubeFedNames.SYSTEM_NAMESPACE)
-                || store.get(ResourceKey.of(ResourceType.NAMESPACES, name), ReadConsistency.LOCAL)
-                        .isPresent()
+                || store.getLocal(ResourceKey.of(ResourceType.NAMESPACES, name)).isPresent()
                 || !rbac.allows(
                         caller,
                         AccessRequest.Resource.of(

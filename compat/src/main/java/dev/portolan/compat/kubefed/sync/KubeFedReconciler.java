@@ -20,7 +20,6 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -99,7 +98,7 @@ public final class KubeFedReconciler {
      *     stands for a whole type
      */
     public Outcome reconcile(ResourceKey key, boolean isSettled, Consumer<ResourceKey> reads) {
-        Optional<StoredObject> found = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> found = store.getLocal(key);
         if (found.isEmpty()) {
             return Outcome.DONE;
         }
@@ -271,11 +270,7 @@ public final class KubeFedReconciler {
     /** A conflict needs no retry, because the other write queues the object again. */
     private void writeStatus(StoredObject object, ObjectNode status) {
         if (!JsonEquality.equal(status, object.content().at("status"))) {
-            store.write(
-                    Write.update(
-                            object.key(),
-                            object.content().edit(root -> root.set("status", status)),
-                            object.revision()));
+            store.write(Write.status(object, status));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.portolan.compat.kubefed.sync;
 
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
@@ -37,13 +38,7 @@ final class Ownership {
     static Document mark(Document owner, Document object) {
         return object.edit(root -> {
             if (object.namespace().equals(owner.namespace())) {
-                root.withArray("/metadata/ownerReferences")
-                        .addObject()
-                        .put("apiVersion", owner.apiVersion())
-                        .put("kind", owner.kind())
-                        .put("name", owner.name())
-                        .put("uid", owner.uid())
-                        .put("controller", true);
+                ObjectSkeleton.addOwner(root, owner).put("controller", true);
             } else {
                 root.withObject("/metadata/annotations").put(ANNOTATION, describe(owner));
             }

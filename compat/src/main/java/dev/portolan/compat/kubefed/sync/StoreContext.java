@@ -6,7 +6,6 @@ import dev.portolan.compat.kubefed.KubeFedTranslator;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -30,14 +29,12 @@ record StoreContext(
 
     Optional<StoredObject> stored(ResourceKey key) {
         reads.accept(key);
-        return store.get(key, ReadConsistency.LOCAL);
+        return store.getLocal(key);
     }
 
     List<Document> list(ResourceType type, Namespace namespace) {
         watch(type);
-        return store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                .map(StoredObject::content)
-                .toList();
+        return store.localContents(type, namespace);
     }
 
     void watch(ResourceType type) {

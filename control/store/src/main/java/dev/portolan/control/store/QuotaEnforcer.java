@@ -6,7 +6,6 @@ import dev.portolan.control.store.state.StorageUsage.Amount;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -142,7 +141,7 @@ public final class QuotaEnforcer {
             case Write.Update update -> {
                 // Read through the store: the state holds Secrets encrypted, which changes their
                 // size.
-                Optional<StoredObject> before = store.get(update.key(), ReadConsistency.LOCAL);
+                Optional<StoredObject> before = store.getLocal(update.key());
                 Amount growth = Amount.growth(before, update.content());
                 yield growth.bytes() <= METADATA_BYTES
                                 && before.filter(old ->

@@ -7,7 +7,6 @@ import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -184,7 +183,7 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
     }
 
     private Write writeOf(ResourceKey key, List<Occurrence> occurrences) {
-        Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
+        Optional<StoredObject> existing = store.getLocal(key);
         if (existing.isEmpty()) {
             return Write.create(key, newEvent(key, occurrences));
         }
@@ -206,8 +205,7 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
      * namespaces that have the most.
      */
     private List<Write> evictions(Map<ResourceKey, Write> writes) {
-        List<StoredObject> storedEvents =
-                store.list(ResourceType.EVENTS, Namespace.NONE, ReadConsistency.LOCAL).items();
+        List<StoredObject> storedEvents = store.listLocal(ResourceType.EVENTS, Namespace.NONE);
         long added = writes.values().stream().filter(Write.Create.class::isInstance).count();
         int excess = Math.clamp(storedEvents.size() + added - MAX_EVENTS, 0, MAX_DELETES);
         if (excess == 0) {

@@ -158,11 +158,11 @@ class CatalogInformerIT {
                         new SlowStart(Duration.ofMillis(90)),
                         clock::get);
         await().atMost(TIMEOUT).until(() -> informer.current().isPresent());
-        assertThat(catalog().find(CART).orElseThrow().isInSlowStart()).isTrue();
+        assertThat(isInSlowStart()).isTrue();
 
         clock.set(now.plusMillis(90));
 
-        await().atMost(TIMEOUT).until(() -> !catalog().find(CART).orElseThrow().isInSlowStart());
+        await().atMost(TIMEOUT).until(() -> !isInSlowStart());
         assertThat(catalog().revision()).isEqualTo(store.revision());
     }
 
@@ -224,5 +224,10 @@ class CatalogInformerIT {
 
     private ServiceCatalog catalog() {
         return informer.current().orElseThrow();
+    }
+
+    private boolean isInSlowStart() {
+        return catalog().find(CART).orElseThrow().exporters().stream()
+                .anyMatch(exporter -> exporter.shareTenths() < SlowStart.FULL_SHARE);
     }
 }

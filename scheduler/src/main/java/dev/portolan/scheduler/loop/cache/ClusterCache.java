@@ -29,6 +29,7 @@ import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.policy.PlacePermissionCache;
 import dev.portolan.scheduler.loop.policy.PolicyMatcher;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
@@ -359,7 +360,7 @@ public final class ClusterCache {
     public Optional<PlacementPolicy> policyFor(Document template) {
         return matcher.match(template)
                 .or(() ->
-                        placement(Placement.key(WorkloadReader.ref(template)))
+                        placement(Placement.key(WorkloadRef.of(template)))
                                 .filter(Placement::lostItsPolicy)
                                 .flatMap(this::policyOf));
     }

@@ -20,6 +20,7 @@ import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ReleaseDefinitions;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 import dev.portolan.scheduler.loop.workload.WorkloadLimits;
 import dev.portolan.scheduler.loop.workload.WorkloadReader;
@@ -72,7 +73,7 @@ public final class WorkloadCache {
     }
 
     public static ResourceKey placementKeyOf(StoredObject template) {
-        return Placement.key(WorkloadReader.ref(template.content()));
+        return Placement.key(WorkloadRef.of(template.content()));
     }
 
     public void clear() {

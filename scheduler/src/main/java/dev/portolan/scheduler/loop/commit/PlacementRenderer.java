@@ -219,10 +219,10 @@ public final class PlacementRenderer {
             List<ClusterReplicas> clusters,
             String reason,
             Instant now) {
-        Placement.Status before = Placement.read(stored.content()).status();
-        int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
-        int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
-        Placement.Spec spec = Placement.read(stored.content()).spec();
+        Placement before = Placement.read(stored.content());
+        Placement.Spec spec = before.spec();
+        int added = ClusterReplicas.total(clusters) - ClusterReplicas.total(spec.clusters());
+        int unplaced = Math.max(0, before.status().unplaced() - added);
         var all = OrdinalRange.of(StatefulSetOrdinals.start(template.content()), spec.replicas());
         boolean isDivided =
                 template.key().type().equals(ResourceType.STATEFUL_SETS)

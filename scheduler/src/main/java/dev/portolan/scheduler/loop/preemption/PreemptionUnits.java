@@ -2,7 +2,7 @@ package dev.portolan.scheduler.loop.preemption;
 
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.resource.Document;
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class PreemptionUnits {
      * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled.
      */
     static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int maxUnits) {
-        boolean indivisible = WorkloadReader.ref(template).isBatch();
+        boolean indivisible = WorkloadRef.of(template).isBatch();
         List<ClusterReplicas> units = new ArrayList<>();
 
         for (ClusterReplicas share : shares) {

@@ -115,9 +115,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
 
     @Override
     public ReconcileResult reconcile(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL)
-                .map(this::advance)
-                .orElse(ReconcileResult.DONE);
+        return store.getLocal(key).map(this::advance).orElse(ReconcileResult.DONE);
     }
 
     private ReconcileResult advance(StoredObject object) {
@@ -165,18 +163,11 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                         ResourceType.PLACEMENTS,
                         Namespace.of(name.substring(0, slash)),
                         name.substring(slash + 1));
-        return store.get(key, ReadConsistency.LOCAL)
-                .map(object -> Placement.read(object.content()));
+        return store.localContent(key).map(Placement::read);
     }
 
     private boolean tryWriteStatus(StoredObject object, Rebalance.Status status) {
-        return store.write(
-                        Write.update(
-                                object.key(),
-                                object.content()
-                                        .edit(root -> root.set("status", Json.tree(status))),
-                                object.revision()))
-                instanceof WriteOutcome.Written;
+        return store.write(Write.status(object, Json.tree(status))) instanceof WriteOutcome.Written;
     }
 
     /** Returns the moves that are outdated, or whose commit was refused. */
@@ -188,8 +179,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
                         .add(move));
         List<ReplicaMove> failed = new ArrayList<>();
         byPlacement.forEach((key, own) -> {
-            Optional<StoredObject> stored =
-                    store.get(key, ReadConsistency.LOCAL).filter(wave::knows);
+            Optional<StoredObject> stored = store.getLocal(key).filter(wave::knows);
             if (stored.isEmpty() || !commitMoves(stored.get(), own, wave)) {
                 failed.addAll(own);
             }
@@ -267,7 +257,7 @@ public final class RebalanceController implements Reconciler<ResourceKey> {
         WorkloadRef workload = placement.workload();
         return store.types().stream()
                 .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))
-                .flatMap(key -> store.get(key, ReadConsistency.LOCAL).stream())
+                .flatMap(key -> store.getLocal(key).stream())
                 .filter(object -> object.content().kind().equals(workload.kind()))
                 .filter(object -> object.content().apiVersion().equals(workload.apiVersion()))
                 .findFirst();

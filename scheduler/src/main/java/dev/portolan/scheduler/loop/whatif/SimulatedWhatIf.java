@@ -24,7 +24,6 @@ import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.SchedulingLoop;
 import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
 import dev.portolan.scheduler.loop.workload.PodTemplate;
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -112,7 +110,7 @@ public final class SimulatedWhatIf implements WhatIf {
                 || PodTemplate.of(applied.object()).spec().isMissingNode()) {
             return Optional.empty();
         }
-        WorkloadRef workload = WorkloadReader.ref(applied.object());
+        WorkloadRef workload = WorkloadRef.of(applied.object());
         return placements.containsKey(workload)
                 ? Optional.empty()
                 : Optional.of(
@@ -164,7 +162,8 @@ public final class SimulatedWhatIf implements WhatIf {
             case ClusterDrained drained -> {
                 ObjectNode taint = Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute));
                 StoredObject member = requireMember(drained.cluster(), state);
-                yield List.of(edit(member, root -> root.withArray("/spec/taints").add(taint)));
+                yield List.of(
+                        Write.edit(member, root -> root.withArray("/spec/taints").add(taint)));
             }
             case ClusterJoined joined -> {
                 MemberCluster member = MemberCluster.read(joined.member());
@@ -183,7 +182,7 @@ public final class SimulatedWhatIf implements WhatIf {
                                     : Write.create(applied.key(), applied.object()));
             case WorkloadScaled scaled ->
                     List.of(
-                            edit(
+                            Write.edit(
                                     requireTemplate(scaled.workload(), state),
                                     root ->
                                             root.withObject("/spec")
@@ -207,7 +206,7 @@ public final class SimulatedWhatIf implements WhatIf {
         StoredObject member = requireMember(cluster, state);
         List<Condition> conditions = List.of(unreachable);
         writes.add(
-                edit(
+                Write.edit(
                         member,
                         root ->
                                 root.withObject("/status")
@@ -233,7 +232,7 @@ public final class SimulatedWhatIf implements WhatIf {
     }
 
     private static Write promote(StoredObject application, ClusterName primary) {
-        return edit(
+        return Write.edit(
                 application, root -> root.withObject("/status").put("primary", primary.value()));
     }
 
@@ -275,9 +274,5 @@ public final class SimulatedWhatIf implements WhatIf {
                 .orElseThrow(() ->
                         new IllegalArgumentException(
                                 workload + " not found in namespace " + workload.namespace()));
-    }
-
-    private static Write edit(StoredObject object, Consumer<ObjectNode> change) {
-        return Write.update(object.key(), object.content().edit(change), object.revision());
     }
 }

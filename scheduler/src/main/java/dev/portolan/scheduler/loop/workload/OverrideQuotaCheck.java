@@ -13,13 +13,12 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.MemberDemand;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -60,13 +59,13 @@ final class OverrideQuotaCheck {
     }
 
     private void check(ResourceType type, Document written) {
-        List<Document> quotas = list(ResourceType.PLACEMENT_QUOTAS, namespace);
+        List<Document> quotas = store.localContents(ResourceType.PLACEMENT_QUOTAS, namespace);
         if (quotas.isEmpty()) {
             return;
         }
         boolean isPolicy = type.equals(ResourceType.PLACEMENT_POLICIES);
-        List<Document> stored = PlacementPolicy.inReachOf(namespace, this::list).toList();
-        List<Document> placements = list(ResourceType.PLACEMENTS, namespace);
+        List<Document> stored = PlacementPolicy.inReachOf(namespace, store::localContents).toList();
+        List<Document> placements = store.localContents(ResourceType.PLACEMENTS, namespace);
         Optional<OverridePolicy> overriding =
                 OverridePolicy.isType(type) ? OverridePolicy.tryRead(written) : Optional.empty();
         OverridePolicies before = OverridePolicies.in(namespace, store);
@@ -87,7 +86,7 @@ final class OverrideQuotaCheck {
             addPolicy(written);
         }
         policies.sort(PlacementPolicy.PRECEDENCE);
-        list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
+        store.localContents(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
                 .map(MemberCluster::read)
                 .forEach(member -> members.put(member.name(), member));
         var growth = new QuotaGrowth();
@@ -102,8 +101,7 @@ final class OverrideQuotaCheck {
                                                     : hasOtherRules(before, object))
                             : Optional.of(written)
                                     .filter(object ->
-                                            WorkloadReader.ref(object)
-                                                    .equals(placement.workload()));
+                                            WorkloadRef.of(object).equals(placement.workload()));
             add(growth, placement, template);
         }
         growth.violations(quotas, members.values()).stream()
@@ -208,32 +206,25 @@ final class OverrideQuotaCheck {
         }
         Placement.Target target = placement.spec().workload();
         return typesOf(target.apiVersion())
-                .flatMap(type -> get(new ResourceKey(type, namespace, target.name())).stream())
+                .flatMap(type ->
+                        store
+                                .localContent(new ResourceKey(type, namespace, target.name()))
+                                .stream())
                 .filter(object -> object.kind().equals(target.kind()))
                 .findFirst();
     }
 
     private Optional<CustomKind> customKind(Document object) {
         return typesOf(object.apiVersion())
-                .flatMap(type -> get(CustomKind.definitionKey(type)).stream())
+                .flatMap(type -> store.localContent(CustomKind.definitionKey(type)).stream())
                 .filter(definition ->
                         definition.text("spec", "names", "kind").equals(object.kind()))
                 .findFirst()
-                .map(definition -> CustomKind.of(definition, this::get));
+                .map(definition -> CustomKind.of(definition, store::localContent));
     }
 
     private Stream<ResourceType> typesOf(String apiVersion) {
         return store.types().stream()
                 .filter(type -> type.group().equals(ResourceType.groupOf(apiVersion)));
-    }
-
-    private Optional<Document> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
-    }
-
-    private List<Document> list(ResourceType type, Namespace in) {
-        return store.list(type, in, ReadConsistency.LOCAL).items().stream()
-                .map(StoredObject::content)
-                .toList();
     }
 }

@@ -5,13 +5,10 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ResourceInterpreter;
@@ -64,8 +61,8 @@ public final class WorkloadAdmissionCheck {
         }
         var reader =
                 new WorkloadReader(
-                        namespace -> list(ResourceType.SERVICES, namespace),
-                        this::get,
+                        namespace -> store.localContents(ResourceType.SERVICES, namespace),
+                        store::localContent,
                         List::of,
                         _ -> interpreted);
         Workload workload = read(reader.manifestOnly(), object);
@@ -73,7 +70,7 @@ public final class WorkloadAdmissionCheck {
             checkOverrides(type, object);
         }
         Optional<Placement> outgrown =
-                get(Placement.key(workload.ref()))
+                store.localContent(Placement.key(workload.ref()))
                         .map(Placement::read)
                         .filter(placement -> exceeds(workload, placement.spec()));
         if (outgrown.isEmpty()) {
@@ -111,7 +108,7 @@ public final class WorkloadAdmissionCheck {
             if (type.plural().equals(key.type().plural()) && !type.equals(key.type())) {
                 var other = new ResourceKey(type, key.namespace(), key.name());
                 if (PlaceableObjects.canBePlaced(other)
-                        && get(other)
+                        && store.localContent(other)
                                 .filter(found -> found.kind().equalsIgnoreCase(kind))
                                 .isPresent()) {
                     throw new DocumentException(
@@ -125,9 +122,10 @@ public final class WorkloadAdmissionCheck {
     }
 
     private Optional<CustomKind> interpretedKind(ResourceType type) {
-        return type.group().contains(".") && get(ResourceInterpreter.key(type)).isPresent()
-                ? get(CustomKind.definitionKey(type))
-                        .map(definition -> CustomKind.of(definition, this::get))
+        return type.group().contains(".")
+                        && store.localContent(ResourceInterpreter.key(type)).isPresent()
+                ? store.localContent(CustomKind.definitionKey(type))
+                        .map(definition -> CustomKind.of(definition, store::localContent))
                 : Optional.empty();
     }
 
@@ -151,26 +149,16 @@ public final class WorkloadAdmissionCheck {
                                 type.group().equals("apps")
                                         || type.group().equals("batch")
                                         || type.equals(ResourceType.PODS))
-                        .flatMap(type -> list(type, workload.namespace()).stream())
+                        .flatMap(type -> store.localContents(type, workload.namespace()).stream())
                         .filter(other ->
                                 other.text("metadata", "annotations", WorkloadGang.NAME_ANNOTATION)
                                         .equals(gang.name()))
-                        .filter(other -> !WorkloadReader.ref(other).equals(workload))
+                        .filter(other -> !WorkloadRef.of(other).equals(workload))
                         .count();
         SizeLimit.require(
                 WorkloadGang.NAME_ANNOTATION,
                 others + 1,
                 WorkloadLimits.MAX_GANG_SIZE,
                 "workloads");
-    }
-
-    private Optional<Document> get(ResourceKey key) {
-        return store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
-    }
-
-    private List<Document> list(ResourceType type, Namespace namespace) {
-        return store.list(type, namespace, ReadConsistency.LOCAL).items().stream()
-                .map(StoredObject::content)
-                .toList();
     }
 }

@@ -76,11 +76,6 @@ public record WorkloadReader(
         return key.equals(DefaultServiceAccount.keyIn(key.namespace()));
     }
 
-    public static WorkloadRef ref(Document object) {
-        return new WorkloadRef(
-                object.apiVersion(), object.kind(), object.namespace(), object.name());
-    }
-
     /**
      * Parses a manifest. An object without pods gets zero replicas and no requests.
      *
@@ -101,7 +96,7 @@ public record WorkloadReader(
                         objects);
         var workload =
                 new Workload(
-                        ref(object),
+                        WorkloadRef.of(object),
                         object.labels(),
                         hasPods
                                 ? replicas(
@@ -110,7 +105,9 @@ public record WorkloadReader(
                                                 .orElseGet(() -> builtInReplicas(object)))
                                 : 0,
                         StatefulSetOrdinals.start(object),
-                        ref(object).isStatefulSet() ? StatefulSetOrdinals.partition(object) : 0,
+                        WorkloadRef.of(object).isStatefulSet()
+                                ? StatefulSetOrdinals.partition(object)
+                                : 0,
                         interpreter
                                 .map(custom -> custom.request(object, pods.spec()))
                                 .orElseGet(() -> hasPods ? pods.request() : ResourceVector.ZERO),

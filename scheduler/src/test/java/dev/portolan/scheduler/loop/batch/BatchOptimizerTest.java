@@ -125,7 +125,10 @@ final class BatchOptimizerTest {
                     List.of(),
                     Map.of(),
                     "",
-                    "");
+                    "",
+                    Map.of(),
+                    false,
+                    List.of());
         }
 
         private int replicasOn(String cluster) {

@@ -204,7 +204,10 @@ final class SchedulingViewTest {
                                     List.of(),
                                     Map.of(),
                                     "",
-                                    "");
+                                    "",
+                                    Map.of(),
+                                    false,
+                                    List.of());
                         },
                         workload,
                         AFFINITY_POLICY,

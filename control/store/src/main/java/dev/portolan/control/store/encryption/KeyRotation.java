@@ -8,7 +8,6 @@ import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
@@ -81,7 +80,7 @@ public final class KeyRotation {
             return;
         }
         Optional<SecretKeyset> keyset = cipher.keyset();
-        Optional<StoredObject> object = rawStore.get(EncryptionStatus.KEY, ReadConsistency.LOCAL);
+        Optional<StoredObject> object = rawStore.getLocal(EncryptionStatus.KEY);
         if (object.isEmpty() && keyset.isEmpty()) {
             return;
         }
@@ -117,9 +116,7 @@ public final class KeyRotation {
 
     /** Returns false if another node wrote first; the next step tries again. */
     private boolean publish(Optional<StoredObject> current, Document configMap) {
-        Write write =
-                current.map(object -> Write.update(object.key(), configMap, object.revision()))
-                        .orElseGet(() -> Write.create(EncryptionStatus.KEY, configMap));
+        Write write = Write.createOrUpdate(EncryptionStatus.KEY, configMap, current);
         return rawStore.write(write) instanceof WriteOutcome.Written;
     }
 
@@ -143,7 +140,7 @@ public final class KeyRotation {
                                 secret.key(),
                                 cipher.decrypt(secret).content(),
                                 Optional.of(active));
-                if (rawStore.write(Write.update(secret.key(), envelope, secret.revision()))
+                if (rawStore.write(Write.replace(secret, envelope))
                         instanceof WriteOutcome.Written) {
                     rewritten++;
                 }
