@@ -1,13 +1,11 @@
 package dev.portolan.api.crd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.StoredCrd;
 import dev.portolan.model.resource.Condition;
-import dev.portolan.model.resource.Json;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -57,7 +55,8 @@ final class CrdStatus {
         problem.ifPresentOrElse(
                 message -> next.set(INVALID, true, "Violations", message),
                 () -> next.remove(INVALID));
-        ApiApproval.condition(definition.outline(), next.now).ifPresent(next::set);
+        ApiApproval.condition(definition.outline(), next.now)
+                .ifPresent(approval -> approval.putInto(next.status));
         if (definition.isTerminating()) {
             next.set(
                     "Terminating",
@@ -90,25 +89,7 @@ final class CrdStatus {
     }
 
     private void set(String type, boolean isTrue, String reason, String message) {
-        set(Condition.of(type, isTrue, reason, message, now));
-    }
-
-    /** Works on the JSON, because a client may have stored conditions that lack fields. */
-    private void set(Condition condition) {
-        ObjectNode next = Json.tree(condition);
-        ArrayNode conditions = status.withArrayProperty("conditions");
-        for (int i = 0; i < conditions.size(); i++) {
-            JsonNode old = conditions.get(i);
-            if (old.path("type").asText().equals(condition.type())) {
-                if (old.path("status").asText().equals(condition.status())
-                        && old.hasNonNull("lastTransitionTime")) {
-                    next.set("lastTransitionTime", old.get("lastTransitionTime"));
-                }
-                conditions.set(i, next);
-                return;
-            }
-        }
-        conditions.add(next);
+        Condition.of(type, isTrue, reason, message, now).putInto(status);
     }
 
     private void remove(String type) {

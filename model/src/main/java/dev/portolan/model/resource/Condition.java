@@ -2,6 +2,9 @@ package dev.portolan.model.resource;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,5 +55,26 @@ public record Condition(
         }
         merged.add(updated);
         return List.copyOf(merged);
+    }
+
+    /**
+     * Sets this condition in a status, like {@link #mergeInto}, but keeps the order. Works on the
+     * JSON, because a client may have stored conditions that lack fields.
+     */
+    public void putInto(ObjectNode objectStatus) {
+        ObjectNode next = Json.tree(this);
+        ArrayNode conditions = objectStatus.withArrayProperty("conditions");
+        for (int i = 0; i < conditions.size(); i++) {
+            JsonNode old = conditions.get(i);
+            if (old.path("type").asText().equals(type)) {
+                if (old.path("status").asText().equals(status)
+                        && old.hasNonNull("lastTransitionTime")) {
+                    next.set("lastTransitionTime", old.get("lastTransitionTime"));
+                }
+                conditions.set(i, next);
+                return;
+            }
+        }
+        conditions.add(next);
     }
 }

@@ -34,7 +34,7 @@ public record GroupReport(ClusterName member, VolumeGroup group) {
 
     private static Optional<GroupReport> read(ClusterName member, Document object) {
         try {
-            VolumeGroup group = object.decodeCached(VolumeGroup.class, VolumeGroup::read);
+            VolumeGroup group = VolumeGroup.read(object);
             return Optional.of(new GroupReport(member, group))
                     .filter(found -> found.name().namespace().equals(object.namespace()));
         } catch (DocumentException | IllegalArgumentException _) {

@@ -1,6 +1,5 @@
 package dev.portolan.propagation.report;
 
-import static dev.portolan.propagation.report.StatusFields.putCondition;
 import static dev.portolan.propagation.report.StatusFields.putCount;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -42,8 +41,8 @@ final class BatchStatusAggregator {
         if (isFinished(input, copies.keySet(), results.keySet())) {
             putResult(status, results, input.now());
         }
-        results.forEach((member, result) ->
-                putCondition(status, result.toMemberCondition(member, input.now())));
+        results.forEach(
+                (member, result) -> result.toMemberCondition(member, input.now()).putInto(status));
     }
 
     /** Returns the recorded results, and those of the copies that have finished since. */
@@ -111,8 +110,7 @@ final class BatchStatusAggregator {
             boolean allSuspended = Collections.frequency(states, "True") == copies.size();
             String reason = allSuspended ? "JobSuspended" : "JobResumed";
             String message = allSuspended ? "Job suspended" : "Job resumed";
-            putCondition(
-                    status, Condition.of("Suspended", allSuspended, reason, message, input.now()));
+            Condition.of("Suspended", allSuspended, reason, message, input.now()).putInto(status);
         }
     }
 
@@ -142,17 +140,14 @@ final class BatchStatusAggregator {
             JobOutcome outcome = result.getValue();
             if (outcome.failed()) {
                 String message = result.getKey() + ": " + outcome.message();
-                putCondition(
-                        status,
-                        Condition.of(JobOutcome.FAILED, true, outcome.reason(), message, now));
+                Condition.of(JobOutcome.FAILED, true, outcome.reason(), message, now)
+                        .putInto(status);
                 return;
             }
         }
         status.put("completionTime", now.toString());
         String message = "completed in " + MessageText.list(results.keySet());
-        putCondition(
-                status,
-                Condition.of(JobOutcome.COMPLETE, true, "CompletionsReached", message, now));
+        Condition.of(JobOutcome.COMPLETE, true, "CompletionsReached", message, now).putInto(status);
     }
 
     private static int sum(Collection<Document> copies, String field) {

@@ -44,7 +44,7 @@ final class PodStatusAggregator {
             ObjectFields.condition(input.template(), condition.type())
                     .ifPresentOrElse(
                             status.withArrayProperty("conditions")::add,
-                            () -> StatusFields.putCondition(status, condition));
+                            () -> condition.putInto(status));
         });
         status.remove("observedGeneration");
         // kubectl wait ignores a condition with an older generation, and a copy counts its own.

@@ -1,6 +1,5 @@
 package dev.portolan.propagation.report;
 
-import static dev.portolan.propagation.report.StatusFields.putCondition;
 import static dev.portolan.propagation.report.StatusFields.putCount;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,13 +61,12 @@ final class RolloutStatusAggregator {
         if (complete || countsShowProgress || stalled.isPresent()) {
             rollout.advanceObservedGeneration(status);
         }
-        putCondition(status, rollout.availableCondition(available, expected));
-        putCondition(
-                status,
-                input.staged()
-                        .map(staged -> staged.progressing(input))
-                        .or(() -> stalled)
-                        .orElseGet(() -> rollout.progressingCondition(complete)));
+        rollout.availableCondition(available, expected).putInto(status);
+        input.staged()
+                .map(staged -> staged.progressing(input))
+                .or(() -> stalled)
+                .orElseGet(() -> rollout.progressingCondition(complete))
+                .putInto(status);
     }
 
     static void aggregateStatefulSet(StatusAggregationInput input, ObjectNode status) {

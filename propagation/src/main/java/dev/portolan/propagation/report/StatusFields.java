@@ -1,12 +1,8 @@
 package dev.portolan.propagation.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 
 import java.util.Collection;
 import java.util.stream.Stream;
@@ -22,24 +18,6 @@ final class StatusFields {
         } else {
             status.put(field, count);
         }
-    }
-
-    /** Sets a condition in place, and keeps its transition time if its status is unchanged. */
-    static void putCondition(ObjectNode status, Condition condition) {
-        ArrayNode conditions = status.withArrayProperty("conditions");
-        ObjectNode next = Json.tree(condition);
-        for (int i = 0; i < conditions.size(); i++) {
-            JsonNode old = conditions.get(i);
-            if (old.path("type").asText().equals(condition.type())) {
-                if (old.path("status").asText().equals(condition.status())
-                        && old.has("lastTransitionTime")) {
-                    next.set("lastTransitionTime", old.get("lastTransitionTime"));
-                }
-                conditions.set(i, next);
-                return;
-            }
-        }
-        conditions.add(next);
     }
 
     /**

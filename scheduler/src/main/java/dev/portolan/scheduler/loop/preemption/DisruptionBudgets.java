@@ -61,8 +61,9 @@ final class DisruptionBudgets {
     }
 
     private List<DisruptionBudget> budgetsIn(Namespace namespace) {
-        return cache.list(ResourceType.DISRUPTION_BUDGETS, namespace).stream()
-                .flatMap(object -> ObjectFields.tryRead(object, DisruptionBudget::read).stream())
+        return ObjectFields.readable(
+                        cache.list(ResourceType.DISRUPTION_BUDGETS, namespace),
+                        DisruptionBudget::read)
                 .toList();
     }
 }
