@@ -105,7 +105,8 @@ public final class PlacementRenderer {
      */
     private static boolean isSameReason(Plan plan, Placement current) {
         Placement.Status before = current.status();
-        return before.nominated().isEmpty() && before.quotaLimits().isEmpty()
+        boolean hasStableText = before.nominated().isEmpty() && before.quotaLimits().isEmpty();
+        return hasStableText
                 ? plan.reason().equals(before.reason())
                 : plan.refusals().equals(before.refusals())
                         && plan.quotaLimits().equals(before.quotaLimits());
