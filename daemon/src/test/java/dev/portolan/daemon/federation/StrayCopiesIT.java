@@ -8,6 +8,7 @@ import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceType;
@@ -87,6 +88,14 @@ class StrayCopiesIT {
                         .members();
         Path settings = ConfiguredNode.writeSettings(directory.resolve("node"), "");
         Path backup = directory.resolve("backup");
+        // The restored node must decrypt the key that has signed the members' leases.
+        assertThat(
+                        ConfiguredNode.run(
+                                        "encryption",
+                                        "add-key",
+                                        settings.resolveSibling("pki/secrets.keyset"))
+                                .exitCode())
+                .isZero();
         node = ConfiguredNode.startWithOwnToken(settings, vertx, lifecycle);
         try (ControlClient admin = client()) {
             members.forEach(member ->
@@ -94,7 +103,11 @@ class StrayCopiesIT {
                             admin, Namespace.NONE, TestFederation.registration(member)));
         }
         apply(POLICY.formatted(""));
+        eventually(() ->
+                assertThat(FederationKey.in(node.node().control().store()).secret()).isPresent());
         portolan("backup", "create", backup);
+        assertThat(ConfiguredNode.run("backup", "verify", backup).output())
+                .contains("needs these encryption keys");
         // One workload in each member, so that one of them is not where the scheduler would put it.
         for (SimulatedCluster member : members) {
             apply(
