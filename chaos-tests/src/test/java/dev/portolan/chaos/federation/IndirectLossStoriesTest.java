@@ -92,11 +92,11 @@ final class IndirectLossStoriesTest {
                 """
                 {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler,
                  metadata: {name: queue, namespace: apps, annotations: {portolan.dev/per-member: "true"}},
-                 spec: {scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: queue}, maxReplicas: %d}}
+                 spec: {scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: queue}, maxReplicas: 10, %s}}
                 """;
         federation.play(new Act.Apply("queue"));
         place("autoscaling/v2", "HorizontalPodAutoscaler", "alpha");
-        assertResumeWaitsFor(autoscaler.formatted(3), autoscaler.formatted(10));
+        assertResumeWaitsFor(autoscaler.formatted(""), autoscaler.formatted("minReplicas: 5"));
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,23 @@ final class PreemptionTest {
                     assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("alpha", 1));
                     assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("alpha", 3));
                     assertThat(harness.placement("batch").status().unplaced()).isEqualTo(6);
+                });
+    }
+
+    @Test
+    void aWorkloadWhosePriorityClassIsDeletedIsNoVictim() {
+        run(
+                1,
+                harness -> {
+                    harness.join("alpha", 4);
+                    harness.put(deployment("bank", 4, "900m", "high"));
+                    harness.settle();
+                    harness.put(deployment("batch", 2, "900m", "low"));
+                    harness.federation.play(
+                            new Act.Delete(ResourceKey.of(ResourceType.PRIORITY_CLASSES, "high")));
+                    harness.settle();
+
+                    assertThat(harness.replicasByCluster("bank")).isEqualTo(Map.of("alpha", 4));
                 });
     }
 

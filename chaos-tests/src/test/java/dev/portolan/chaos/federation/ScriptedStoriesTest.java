@@ -16,6 +16,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.RecoveryOperation;
 
 import org.junit.jupiter.api.Tag;
@@ -215,6 +216,18 @@ final class ScriptedStoriesTest {
                 new Act.Resume(),
                 SETTLE,
                 new Delete(Manifests.workload("report")));
+    }
+
+    @Test
+    void aMemberThatIsAppliedAgainKeepsItsPods() {
+        var federation = new VirtualFederation(1, directory);
+        federation.play(new Apply("web"), new Apply("queue"), WATCH);
+        VirtualMember alpha = federation.member("alpha");
+        List<StoredObject> pods = alpha.list(ResourceType.PODS);
+
+        federation.play(new Delete(MemberCluster.key(alpha.name)), new Apply("alpha"), WATCH);
+
+        assertThat(alpha.list(ResourceType.PODS)).hasSize(2).isEqualTo(pods);
     }
 
     private void play(Act... acts) {

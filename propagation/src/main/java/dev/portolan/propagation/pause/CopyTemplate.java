@@ -23,6 +23,7 @@ import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.propagation.apply.DesiredState;
 import dev.portolan.propagation.apply.StorageClassMap;
 import dev.portolan.propagation.apply.TemplateSanitizer;
 
@@ -42,7 +43,7 @@ public final class CopyTemplate {
     private CopyTemplate() {}
 
     /** Returns true if a copy was made from a revision that a stale state lacks. */
-    public static boolean isNewer(Document copy, ControlState control) {
+    static boolean isNewer(Document copy, ControlState control) {
         long revision = ManagedMetadata.revision(copy).orElse(Revision.ZERO).value();
         return control.status()
                 .stale()
@@ -73,7 +74,7 @@ public final class CopyTemplate {
     /**
      * Returns the managed fields of the edits of a template. Its revision also counts the status.
      */
-    static Stream<JsonNode> editsDuring(ControlState.Stale stale, Document template) {
+    private static Stream<JsonNode> editsDuring(ControlState.Stale stale, Document template) {
         return template.items("metadata", "managedFields").stream()
                 .filter(entry ->
                         stale.since().isPresent()
@@ -84,7 +85,16 @@ public final class CopyTemplate {
                                 && !entry.path("subresource").asText().equals("status"));
     }
 
-    static boolean isOfTakeOver(JsonNode managedFields) {
+    /** Returns true if a take-over has written a template while the state has been stale. */
+    public static boolean isTakenOver(ResourceKey key, DesiredState state) {
+        Optional<ControlState.Stale> stale = state.control().status().stale();
+        return stale.isPresent()
+                && state.templates().apply(key).stream()
+                        .flatMap(template -> editsDuring(stale.get(), template.content()))
+                        .anyMatch(CopyTemplate::isOfTakeOver);
+    }
+
+    private static boolean isOfTakeOver(JsonNode managedFields) {
         return managedFields.path("manager").asText().equals(TemplateWriter.FIELD_MANAGER);
     }
 

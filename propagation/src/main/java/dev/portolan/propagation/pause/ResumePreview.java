@@ -18,7 +18,6 @@ import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.ContentPins;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
-import dev.portolan.propagation.apply.DriftDetector;
 import dev.portolan.propagation.apply.PropagationControls;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -115,10 +114,7 @@ final class ResumePreview {
 
     /** A staged rollout may still give the member an older version. */
     private static boolean isTakenOver(ResourceKey key, ApplyContext context) {
-        ControlState.Stale stale = context.desiredState().control().status().stale().orElseThrow();
-        return context.desiredState().templates().apply(key).stream()
-                        .flatMap(template -> CopyTemplate.editsDuring(stale, template.content()))
-                        .anyMatch(CopyTemplate::isOfTakeOver)
+        return CopyTemplate.isTakenOver(key, context.desiredState())
                 && context.desiredState()
                         .byKey()
                         .find(key)
@@ -135,12 +131,15 @@ final class ResumePreview {
         ResourceKey key = rollback.key();
         Document body = rollback.body();
         Document copy = rollback.cached().orElseThrow();
-        if (body.at("spec").equals(copy.at("spec")) || rollback.verb() != CopyPlan.Verb.APPLY) {
+        if (ManagedMetadata.contentDigest(body).equals(ManagedMetadata.contentDigest(copy))
+                || body.at("spec").equals(copy.at("spec"))
+                || rollback.verb() != CopyPlan.Verb.APPLY) {
             return false;
         }
         if (key.type().equals(ResourceType.VOLUMES)) {
-            return body.text("spec", "persistentVolumeReclaimPolicy").equals("Delete")
-                    && !DriftDetector.isContainedIn(body, copy);
+            String field = "persistentVolumeReclaimPolicy";
+            return body.text("spec", field).equals("Delete")
+                    && !copy.text("spec", field).equals("Delete");
         }
         if (key.type().equals(ResourceType.AUTOSCALERS)) {
             Document target =
@@ -151,7 +150,6 @@ final class ResumePreview {
                                             key.namespace(),
                                             body.text("spec", "scaleTargetRef", "name")));
             return target != null
-                    && !DriftDetector.isContainedIn(body, copy)
                     && target.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                             .equals("Delete");
         }

@@ -88,7 +88,17 @@ final class RolloutReconciler {
      * version.
      */
     private boolean hasEndedInLostState(StagedWorkload workload, Rollout rollout, Pass pass) {
-        return pass.snapshot().intents().control().isStale()
+        long stable =
+                workload.stable()
+                        .map(good -> good.content().workload().revision().value())
+                        .orElse(0L);
+        return pass.snapshot()
+                        .intents()
+                        .control()
+                        .status()
+                        .stale()
+                        .filter(stale -> stable <= stale.knownRevision())
+                        .isPresent()
                 && (workload.isEdited() || rollout.status().phase() == Rollout.Phase.Progressing)
                 && RunningVersion.isKnowable(workload, pass.views())
                 && runningVersion(workload, pass).isWrittenEverywhere();

@@ -178,7 +178,7 @@ final class RunningVersion {
         Document copy = Objects.requireNonNull(view.managedObjects().get(key));
         try {
             return member != null
-                    && (CopyTemplate.isNewer(copy, snapshot.intents().control())
+                    && (CopyTemplate.isTakenOver(key, snapshot.intents())
                             ? inspector.isContained(pinned, member.cluster(), copy)
                             : inspector.isApplied(pinned, member.cluster(), view));
         } catch (OverrideFailure e) {

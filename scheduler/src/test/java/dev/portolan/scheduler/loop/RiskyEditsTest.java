@@ -501,6 +501,13 @@ class RiskyEditsTest {
                 .as("after an update of the CRD that drops its version")
                 .isEqualTo(before);
 
+        harness.apply(
+                interpreter.edit(
+                        root -> root.withObject("/spec").put("replicasPath", ".spec.replcas")));
+        assertThat(harness.findPlacement("edge-proxy").orElseThrow().spec())
+                .as("after a typo in the interpreter")
+                .isEqualTo(before);
+
         assertThat(harness.delete(interpreter).findPlacement("edge-proxy").orElseThrow().spec())
                 .isEqualTo(before);
     }

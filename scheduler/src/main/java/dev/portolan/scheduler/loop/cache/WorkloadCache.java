@@ -16,12 +16,15 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.template.PlaceableObjects;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ReleaseDefinitions;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+import dev.portolan.scheduler.loop.workload.PodTemplate;
 import dev.portolan.scheduler.loop.workload.WorkloadLimits;
 import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
@@ -192,6 +195,22 @@ public final class WorkloadCache {
                     "it was placed as a workload, but its ResourceInterpreter is gone; apply that"
                             + " again, or delete the Placement");
         }
+        if (workload.replicas() == 1
+                && cache.placement(placement)
+                                .flatMap(placed -> placed.spec().templateReplicas())
+                                .orElse(0)
+                        > 1
+                && cache.workloadReader()
+                        .customKind(template.content())
+                        .flatMap(CustomKind::interpreter)
+                        .filter(interpreter ->
+                                interpreter.replicas(template.content()).isMissingNode())
+                        .isPresent()) {
+            throw new DocumentException(
+                    "spec",
+                    "it was placed with several replicas, but its ResourceInterpreter finds no"
+                        + " count; correct replicasPath, set the count, or delete the Placement");
+        }
         if (workload.gang().isPresent()
                 && !get(placement)
                         .flatMap(GangScheduling::keyOf)
@@ -337,5 +356,19 @@ public final class WorkloadCache {
     /** Returns the number of workloads that have pods of a lower priority. */
     public int countBelow(int priority) {
         return priorities.headMultiset(priority, BoundType.OPEN).size();
+    }
+
+    /**
+     * Returns true if a template names a PriorityClass that is gone, so that its priority is
+     * unknown.
+     */
+    public boolean lacksPriorityClass(Document template) {
+        String name =
+                ObjectFields.tryRead(template, cache.workloadReader()::pods)
+                        .map(PodTemplate::priorityClass)
+                        .orElse("");
+        return !name.isEmpty()
+                && cache.get(ResourceKey.of(ResourceType.PRIORITY_CLASSES, name)).isEmpty()
+                && Priority.builtIn(name).equals(Priority.NORMAL);
     }
 }

@@ -36,8 +36,9 @@ import java.util.stream.Collectors;
  * nothing else helps. The freed capacity is nominated for the preemptor: no other workload gets it
  * while the victims' pods terminate.
  *
- * <p>Workloads that are suspended or have protected volumes are never victims. Gang members never
- * preempt, because the rest of the gang might still not fit. Not thread-safe.
+ * <p>Workloads that are suspended, have protected volumes or name an unknown PriorityClass are
+ * never victims. Gang members never preempt, because the rest of the gang might still not fit. Not
+ * thread-safe.
  */
 public final class PreemptionPlanner {
     /** The age at which a nomination is dropped and victims are selected again. */
@@ -246,6 +247,7 @@ public final class PreemptionPlanner {
             Optional<Document> template =
                     workloads.template(placement.key()).map(StoredObject::content);
             if (template.isPresent()
+                    && !workloads.lacksPriorityClass(template.get())
                     && !SuspendedWorkloads.isSuspendedEverywhere(cache, placement, template.get())
                     && volumes.applicationFor(placement.workload()).isEmpty()) {
                 int budget = budgets.disruptionsAllowed(placement, template.get());

@@ -149,7 +149,7 @@ public record WorkloadReader(
     }
 
     /** The group of every CustomResourceDefinition has a dot, so most objects need no lookup. */
-    private Optional<CustomKind> customKind(Document object) {
+    public Optional<CustomKind> customKind(Document object) {
         return ResourceType.groupOf(object.apiVersion()).contains(".")
                 ? customKinds.apply(object)
                 : Optional.empty();

@@ -1,6 +1,7 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.RemovalCause.Reason;
@@ -207,6 +208,19 @@ final class RemovalRecorder {
                 || !before.spec().dependencies().equals(after.spec().dependencies());
     }
 
+    /**
+     * A decision that only follows the deletion of a MemberCluster is no cause if that is applied
+     * again.
+     *
+     * @param decision the revision that the scheduler saw; zero for a preemption or a rebalance
+     */
+    private boolean wasMemberAt(ClusterName member, Revision decision) {
+        return state.get(MemberCluster.key(member))
+                .filter(stored ->
+                        decision.equals(Revision.ZERO) || !stored.created().isAfter(decision))
+                .isPresent();
+    }
+
     private void onPlacementChanged(
             Placement before,
             Placement after,
@@ -214,7 +228,10 @@ final class RemovalRecorder {
             StoredObject source) {
         Set<ClusterName> staying = Set.copyOf(after.members());
         List<ClusterName> left =
-                before.members().stream().filter(member -> !staying.contains(member)).toList();
+                before.members().stream()
+                        .filter(member -> !staying.contains(member))
+                        .filter(member -> wasMemberAt(member, after.spec().basedOn()))
+                        .toList();
         Reason reason =
                 after.status().preempted() > before.status().preempted()
                         ? Reason.Preempted

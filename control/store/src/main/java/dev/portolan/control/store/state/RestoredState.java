@@ -236,10 +236,7 @@ public final class RestoredState {
                             ((ObjectNode) condition)
                                     .put("status", "Unknown")
                                     .put("reason", "Restored")
-                                    .put(
-                                            "message",
-                                            "it was lost at the time of the backup; workloads"
-                                                + " stay");
+                                    .put("message", "the backup has it as lost");
                         }
                     }
                 });
