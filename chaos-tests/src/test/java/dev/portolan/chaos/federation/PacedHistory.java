@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.RecoveryOperation;
 
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ final class PacedHistory {
         observer =
                 new Observer(
                         type -> federation.leader().list(type, Namespace.NONE),
-                        name -> federation.members.get(Manifests.MEMBERS.indexOf(name))::list);
+                        name -> type -> list(federation.member(name), type));
     }
 
     /**
@@ -203,6 +204,24 @@ final class PacedHistory {
             quiet = facts.equals(before) && federation.isFaultFree() ? quiet + POLL_SECONDS : 0;
         }
         steps.add(new Step(act, List.copyOf(requests), Optional.of(facts)));
+    }
+
+    /** A simulated pod has no gate. In a fenced member, a real one is killed and waits there. */
+    private List<StoredObject> list(VirtualMember member, ResourceType type) {
+        return type.equals(ResourceType.PODS) && federation.agents.isFenced(member.name)
+                ? member.list(type).stream().map(PacedHistory::fenced).toList()
+                : member.list(type);
+    }
+
+    private static StoredObject fenced(StoredObject pod) {
+        if (!pod.key().namespace().equals(Manifests.PROTECTED.namespace())) {
+            return pod;
+        }
+        return new StoredObject(
+                pod.key(),
+                pod.revision(),
+                pod.revision(),
+                pod.content().edit(root -> root.withObject("/status").put("phase", "Pending")));
     }
 
     /** A simulated agent writes even without a pod. */
