@@ -437,6 +437,15 @@ final class PauseStoriesTest {
                 .isEqualTo(before);
     }
 
+    @Test
+    void aMemberThatHasNeverWorkedBlocksNoResume() {
+        federation.play(new BackUp());
+        Manifests.member("typo", 9).forEach(federation.operator::apply);
+        federation.play(WATCH, new Restore(0), new Resume());
+
+        assertThat(control().isPaused()).isFalse();
+    }
+
     private void exportAndBackUp() {
         for (VirtualMember member : federation.members) {
             federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.pause;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnection;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -183,8 +186,12 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         sightings.forget(member);
         ResourceKey key = leader.federation().leaderLease();
         Duration duration = leader.options().heartbeatTimeout();
+        // A MemberCluster that has never worked must not block the resume of a state that lacks it.
+        Set<ClusterName> joined =
+                Maps.filterValues(snapshot.members(), found -> found.cluster().wasEverReady())
+                        .keySet();
         return recordAnnouncement()
-                .map(self -> LeaderLease.of(key, self, snapshot.members().keySet(), duration))
+                .map(self -> LeaderLease.of(key, self, joined, duration))
                 .map(renewal)
                 .map(object -> connection.apply(object, term, MemberConnection.WriteGuard.NONE))
                 .isPresent();
