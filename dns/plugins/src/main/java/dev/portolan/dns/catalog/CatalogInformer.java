@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A list-and-watch cache of the service catalog, like a Kubernetes informer. The catalog is the
@@ -31,7 +32,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Changes are published within {@link #DEBOUNCE}. So is each step of a slow start, the timed
  * ramp that gives a newly serving member cluster a growing fraction of the answers. When the watch
  * ends, the informer lists again and serves the last catalog in the meantime. An older revision
- * never replaces a newer one.
+ * replaces a newer one only if its source has a quorum and still does not catch up, as after a
+ * restore.
  *
  * <p>Three threads are involved: the store's watch thread applies events, one virtual thread
  * publishes, and another confirms every second that a Raft quorum is reachable. Without that
@@ -47,6 +49,11 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
     private static final Duration CONFIRM_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+    /**
+     * The confirmations after which an older source counts as restored, and no longer as lagging.
+     */
+    private static final int MAX_CONFIRMATIONS_BEHIND = 5;
+
     private final CatalogListWatcher source;
     private final SlowStart slowStart;
     private final InstantSource clock;
@@ -61,6 +68,8 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
     private final Thread confirmThread;
     private volatile boolean closed;
     private volatile boolean stale;
+    private volatile boolean isSourceBehind;
+    private final AtomicInteger confirmationsBehind = new AtomicInteger();
 
     /** The {@link System#nanoTime} at which the catalog was last confirmed to be up to date. */
     private volatile long confirmedAtNanos = System.nanoTime();
@@ -171,6 +180,11 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             confirmedAtNanos = System.nanoTime();
             source.cacheFile().ifPresent(cacheFile -> cacheFile.confirm(clock.instant()));
         }
+        if (!upToDate || !isSourceBehind) {
+            confirmationsBehind.set(0);
+        } else if (confirmationsBehind.incrementAndGet() >= MAX_CONFIRMATIONS_BEHIND) {
+            changed.release();
+        }
         if (!upToDate && !stale) {
             log.warn("event=dns-catalog-stale revision={}", revision());
         } else if (upToDate && stale) {
@@ -226,7 +240,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         if (revision().isAfter(initial.revision())) {
             log.warn(
                     "event=dns-catalog-older revision={} known={} detail=\"keeping the current"
-                            + " catalog until the source catches up\"",
+                            + " catalog until the source catches up, or a quorum confirms it\"",
                     initial.revision(),
                     revision());
         }
@@ -257,7 +271,10 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
 
     private void publish(ServiceCatalog catalog) {
         ServiceCatalog previous = current;
-        if (previous == null || !previous.revision().isAfter(catalog.revision())) {
+        isSourceBehind =
+                revision().isAfter(catalog.revision())
+                        && confirmationsBehind.get() < MAX_CONFIRMATIONS_BEHIND;
+        if (!isSourceBehind) {
             current = catalog;
             source.cacheFile().ifPresent(cacheFile -> cacheFile.scheduleWrite(catalog));
             if (previous == null) {

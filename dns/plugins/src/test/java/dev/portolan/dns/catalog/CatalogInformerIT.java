@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.WatchListener;
 
 import org.junit.jupiter.api.AfterEach;
@@ -188,6 +189,26 @@ class CatalogInformerIT {
             store.setQuorum(true);
             await().atMost(TIMEOUT).until(() -> !informer.isStale());
             assertThat(informer.staleness()).isZero();
+        }
+    }
+
+    @Test
+    void followsARestoreToALowerRevision(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("names");
+        try (CatalogCacheFile cacheFile = CatalogCacheFile.open(file)) {
+            cacheFile.scheduleWrite(
+                    new CatalogBuilder(SlowStart.NONE).build(new Revision(1 << 30), Instant.EPOCH));
+        }
+        store.setQuorum(false);
+
+        try (CatalogCacheFile cacheFile = CatalogCacheFile.open(file)) {
+            informer =
+                    CatalogInformer.start(withCacheFile(cacheFile), SlowStart.NONE, Instant::now);
+            await().atMost(TIMEOUT).until(() -> store.watchCount() == 1);
+            assertThat(catalog().find(CART)).isEmpty();
+
+            store.setQuorum(true);
+            await().atMost(TIMEOUT.plusSeconds(5)).until(() -> catalog().find(CART).isPresent());
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Polls the revision of the catalog of exported services once per second. The revision is the
- * zones' SOA serial, so when it advances the zones are reported as changed and secondaries receive
- * a NOTIFY.
+ * zones' SOA serial, so when it changes the zones are reported as changed and secondaries receive a
+ * NOTIFY.
  */
 final class CatalogRevisionPoller {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -37,7 +37,7 @@ final class CatalogRevisionPoller {
     private void poll() {
         source.current()
                 .map(catalog -> catalog.revision())
-                .filter(revision -> revision.isAfter(notifiedRevision))
+                .filter(revision -> !revision.equals(notifiedRevision))
                 .ifPresent(revision -> {
                     notifiedRevision = revision;
                     zones.forEach(notifier::publish);

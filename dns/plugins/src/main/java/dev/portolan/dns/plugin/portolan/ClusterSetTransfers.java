@@ -61,7 +61,8 @@ final class ClusterSetTransfers {
 
     private static Zone refresh(View view, @Nullable Zone previous, ClusterSetResolver resolver) {
         if (previous != null
-                && !previous.timers().isOlderThan(resolver.catalog().revision().value())) {
+                && (int) previous.timers().serial()
+                        == (int) resolver.catalog().revision().value()) {
             return previous;
         }
         Zone next = new ClusterSetZoneBuilder(resolver, view.zone(), view.client()).build();
