@@ -73,6 +73,9 @@ public final class WriteAuthorizer {
     private static final Set<ResourceType> UNPROPAGATED_TYPES =
             Set.of(ResourceType.LEASES, ResourceType.EVENTS);
 
+    private static final String LEASE_IS_RESERVED =
+            "this name is reserved for the fencing of protected volumes";
+
     private static final List<String[]> PRIORITY_CLASS_FIELDS =
             List.of(
                     new String[] {"spec", "priorityClassName"},
@@ -103,6 +106,7 @@ public final class WriteAuthorizer {
      */
     public Document authorize(ObjectWrite write, Consumer<String> warnings) {
         checkFederationKey(write.key());
+        checkDecisions(write);
         if (!write.caller().inAdministratorsGroup()) {
             if (!RolloutAuthorizer.isRequest(write)) {
                 checkSystemTypeAndNamespace(write.caller(), write.key());
@@ -167,6 +171,21 @@ public final class WriteAuthorizer {
         }
     }
 
+    /**
+     * The controllers would act on an edit as if they had decided it, so administrators get no
+     * exception.
+     */
+    private static void checkDecisions(ObjectWrite write) {
+        if (VolumeGroup.isLeaseKey(write.key())) {
+            throw ApiErrors.forbidden(write.key(), LEASE_IS_RESERVED);
+        }
+        if (write.type().equals(ResourceType.PLACEMENTS) && write.changes("spec")) {
+            throw ApiErrors.forbidden(
+                    write.key(),
+                    "only the scheduler writes its spec; edit the workload or its policy");
+        }
+    }
+
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
         checkFederationKey(key);
         checkSystemTypeAndNamespace(caller, key);
@@ -181,8 +200,7 @@ public final class WriteAuthorizer {
                     caller, key, "only Portolan and cluster administrators write this kind");
         }
         if (VolumeGroup.isLeaseKey(key)) {
-            requireClusterAdmin(
-                    caller, key, "this name is reserved for the fencing of protected volumes");
+            requireClusterAdmin(caller, key, LEASE_IS_RESERVED);
         }
         if (key.equals(RevocationList.KEY) || key.equals(RevocationList.VOLUME_AGENTS_KEY)) {
             requireClusterAdmin(caller, key, "it lists the revoked certificates");

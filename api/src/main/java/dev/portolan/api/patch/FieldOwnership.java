@@ -3,6 +3,7 @@ package dev.portolan.api.patch;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema;
+import dev.portolan.model.control.TemplateWriter;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -106,7 +107,9 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                 new VersionedValue(versions, ApplyMerger.merge(schema, live, config), apiVersion);
         FieldOwnership before = collapseAtomic(versions);
         FieldSet appliedFields = merged.withoutIgnored(FieldSetCollector.collect(schema, config));
-        FieldOwnership claimed = before.with(manager, new VersionedSet(appliedFields, apiVersion));
+        FieldOwnership claimed =
+                before.yielding(appliedFields)
+                        .with(manager, new VersionedSet(appliedFields, apiVersion));
         VersionedSet previous = before.byManager.get(manager);
         VersionedValue pruned =
                 previous == null ? merged : claimed.prune(merged, previous).in(apiVersion);
@@ -131,6 +134,17 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                 byLayout.computeIfAbsent(
                         before.versions().layoutOf(apiVersion),
                         _ -> before.in(apiVersion).diffTo(after));
+    }
+
+    /**
+     * A take-over only stands in for the managers that a restore has lost, so it yields to any
+     * apply.
+     */
+    private FieldOwnership yielding(FieldSet applied) {
+        return mapManagers((id, owned) ->
+                id.name().equals(TemplateWriter.FIELD_MANAGER)
+                        ? owned.fields().difference(applied)
+                        : owned.fields());
     }
 
     private FieldOwnership collapseAtomic(ApiVersions versions) {

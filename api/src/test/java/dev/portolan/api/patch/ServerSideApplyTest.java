@@ -9,6 +9,7 @@ import dev.portolan.api.patch.ApplyResult.Conflicts;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.model.control.TemplateWriter;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,24 @@ class ServerSideApplyTest {
                         "time":"2026-03-01T12:00:00Z","fieldsType":"FieldsV1",\
                         "fieldsV1":{"f:spec":{"f:replicas":{}}}}\
                         """);
+    }
+
+    @Test
+    void aTakeOverYieldsTheFieldsThatAreApplied() {
+        Document live =
+                ServerSideApply.update(
+                        identical(DEPLOYMENT),
+                        Optional.empty(),
+                        deployment("", "\"replicas\": 2, \"paused\": true"),
+                        FieldManager.of(TemplateWriter.FIELD_MANAGER),
+                        NOON);
+
+        Document applied =
+                assertApplied(apply(Optional.of(live), deployment("", "\"replicas\": 5"), ALICE));
+
+        assertThat(ownedPaths(applied, TemplateWriter.FIELD_MANAGER))
+                .contains(".spec.paused")
+                .doesNotContain(".spec.replicas");
     }
 
     @Test
