@@ -132,8 +132,8 @@ final class Commands {
         if (!member.isHealthy()) {
             return;
         }
-        // The command revokes the leader's access before it cleans up.
-        federation.advance(FederationClock.STEP);
+        // The command revokes the access of all control nodes before it cleans up.
+        federation.awaitDeposedLeaders();
         if (mode != Act.Unjoin.Mode.ORPHAN) {
             intent.allowAll(Consent.STOP);
         }

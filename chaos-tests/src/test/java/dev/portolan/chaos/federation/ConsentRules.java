@@ -234,7 +234,11 @@ final class ConsentRules {
         if (type.equals(ResourceType.REMOVALS) || type.equals(ResourceType.PLACEMENTS)) {
             intent.recordLossOfState();
         }
-        if (FAR_REACHING_TYPES.contains(type)) {
+        if (type.equals(ResourceType.PLACEMENTS)) {
+            // Its deletion asks for a new decision, which also obeys the drains that volumes have
+            // held up.
+            intent.allow(object.text("spec", "workload", "name"), Consent.MOVE);
+        } else if (FAR_REACHING_TYPES.contains(type)) {
             intent.allowAll(Consent.STOP);
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)
                 || type.equals(ResourceType.REBALANCES)) {

@@ -96,11 +96,14 @@ final class Convergence {
 
     /** Follows the guides where only a person can know what an ended protection has left behind. */
     private void cleanUpFormerProtection() {
-        if (federation.leader().control().status().preview().stream()
-                .flatMap(preview -> preview.blockers().stream())
-                .anyMatch(blocker ->
-                        blocker.reason() == ControlState.Blocker.Reason.PrimaryUnconfirmed)) {
+        List<ControlState.Blocker.Reason> blockers =
+                federation.leader().control().blockers().stream()
+                        .map(ControlState.Blocker::reason)
+                        .toList();
+        if (blockers.contains(ControlState.Blocker.Reason.PrimaryUnconfirmed)) {
             operator.delete(Manifests.PROTECTED);
+        } else if (blockers.contains(ControlState.Blocker.Reason.UnknownApplication)) {
+            federation.play(new Act.Apply(Manifests.PROTECTED.name()));
         }
         if (operator.get(Manifests.PROTECTED)
                 .map(ProtectedApplication::read)
@@ -108,9 +111,10 @@ final class Convergence {
                 .isPresent()) {
             federation.members.stream()
                     .filter(member -> member.get(Manifests.workload("orders")).isEmpty())
-                    .forEach(member ->
-                            federation.commands.run(
-                                    new Act.DeleteProtectedClaim(member.name.value())));
+                    .forEach(member -> {
+                        federation.agents.recordObsoleteVolume(member.name);
+                        federation.commands.run(new Act.DeleteProtectedClaim(member.name.value()));
+                    });
         }
     }
 

@@ -11,6 +11,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -54,6 +56,8 @@ final class LossChecks {
     private final Map<Map.Entry<ClusterName, ResourceKey>, Integer> lossesBeforeCopy =
             new HashMap<>();
 
+    private final Set<Map.Entry<ClusterName, ResourceKey>> rehearsedCopies = new HashSet<>();
+
     /** The calm time at which each claim was created. */
     private final Map<Map.Entry<ClusterName, ResourceKey>, Duration> claims = new HashMap<>();
 
@@ -79,7 +83,12 @@ final class LossChecks {
         } else if (key.type().equals(ResourceType.RECOVERY_OPERATIONS)
                 && object.text("spec", "type").equals("Restore")
                 && object.text("status", "phase").equals("Succeeded")) {
-            agents.recordSuccessOfRestore();
+            agents.recordSuccessOfRestore(
+                    operator.list(ResourceType.MEMBER_CLUSTERS).stream()
+                            .map(member -> new ClusterName(member.key().name()))
+                            .toList());
+        } else if (key.type().equals(ResourceType.PLACEMENTS)) {
+            allowSurplusOfStrays(change);
         } else if (Manifests.WORKLOAD_TYPES.contains(key.type())
                 && change.previous()
                         .filter(old ->
@@ -87,6 +96,34 @@ final class LossChecks {
                         .isPresent()
                 && isAutoscaled(key)) {
             operator.consent.scale(change.previous().orElseThrow().content(), object);
+        }
+    }
+
+    /**
+     * A stray that gets a share again loses the pods beyond it, which the template does not ask
+     * for.
+     */
+    private void allowSurplusOfStrays(WatchEvent change) {
+        Placement placement = Placement.read(change.object().content());
+        String application = placement.spec().workload().name();
+        List<ClusterName> before =
+                change.previous()
+                        .map(old -> Placement.read(old.content()).members())
+                        .orElse(List.of());
+        for (ClusterReplicas share : placement.spec().clusters()) {
+            if (!before.contains(share.cluster())
+                    && seenStrays.stream()
+                            .anyMatch(stray ->
+                                    stray.getKey().equals(share.cluster())
+                                            && stray.getValue().name().equals(application))) {
+                long running =
+                        runningPods(
+                                members.stream()
+                                        .filter(member -> member.name.equals(share.cluster()))
+                                        .toList(),
+                                application);
+                intent.allowScaleDown(application, (int) Math.max(0, running - share.replicas()));
+            }
         }
     }
 
@@ -100,13 +137,20 @@ final class LossChecks {
                     seenStrays.add(copy)
                             && Manifests.WORKLOAD_TYPES.contains(stray.key().type())
                             && intent.calmTimeSinceLossOfState().compareTo(STRAY_REPORT_TIME) > 0;
-            if (isLate || lossesBeforeCopy.getOrDefault(copy, -1) == intent.lossesOfState()) {
+            if (isLate
+                    || (lossesBeforeCopy.getOrDefault(copy, -1) == intent.lossesOfState()
+                            && !rehearsedCopies.contains(copy))) {
                 throw new Violation(
                         Violation.Invariant.NO_COPY_IS_FORGOTTEN,
                         "%s is a stray in %s, and no loss of state explains that"
                                 .formatted(stray.key(), member.name()));
             }
         }
+    }
+
+    /** Records a copy from the state of a second control cluster, which the first may not know. */
+    void recordWriteOfRehearsal(ClusterName member, ResourceKey key) {
+        rehearsedCopies.add(Map.entry(member, key));
     }
 
     private boolean isAutoscaled(ResourceKey workload) {

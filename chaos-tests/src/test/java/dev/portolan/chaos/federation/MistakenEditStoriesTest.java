@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +82,24 @@ final class MistakenEditStoriesTest {
         assertThat(overriddenCopies()).isEqualTo(3);
         play(new Act.Wait(5));
         assertThat(overriddenCopies()).isEqualTo(2);
+    }
+
+    @Test
+    void nobodyEditsADecisionOrTheRecordOfALease() {
+        var placement =
+                new ResourceKey(
+                        ResourceType.PLACEMENTS,
+                        Manifests.PROTECTED.namespace(),
+                        "orders-statefulset");
+        ResourceKey lease = VolumeGroup.leaseKey(GroupName.parse("shop/orders/data"));
+        play(new Act.Apply("orders"), WATCH);
+
+        federation.operator.patchSpec(placement, "replicas", 7);
+        federation.operator.patchSpec(lease, "holderIdentity", "Nobody");
+
+        assertThat(Manifests.replicasOf(federation.operator.get(placement).orElseThrow())).isOne();
+        assertThat(federation.operator.get(lease).orElseThrow().text("spec", "holderIdentity"))
+                .isEqualTo("alpha");
     }
 
     private long overriddenCopies() {

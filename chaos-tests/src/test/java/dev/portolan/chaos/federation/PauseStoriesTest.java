@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -444,6 +445,92 @@ final class PauseStoriesTest {
         federation.play(WATCH, new Restore(0), new Resume());
 
         assertThat(control().isPaused()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aTakeOverCountsNoReplicaTwice(boolean isRemoved) {
+        federation.play(
+                new Apply("web"),
+                WATCH,
+                new BackUp(),
+                isRemoved
+                        ? new Act.Delete(MemberCluster.key(beta.name))
+                        : new Outage("beta", Fault.ISOLATED, 400),
+                Act.setImage("web", "busybox:2"),
+                new Wait(398));
+        assertThat(LossChecks.runningPods(federation.members, "web")).isEqualTo(4);
+
+        federation.play(new Restore(0), WATCH, new Act.TakeOver(), new Wait(5));
+
+        assertThat(control().status().notTakenOver().get(Manifests.workload("web").toString()))
+                .contains("beta that the last leader may have replaced");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aSupersededPrimaryWaitsForItsWitness(boolean isLost) {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new Act.Delete(MemberCluster.key(beta.name)),
+                WATCH,
+                new BackUp(),
+                new Outage("alpha", Fault.CUT_FROM_CONTROL, 90),
+                new Wait(1),
+                new Recover(RecoveryOperation.Type.Failover, "gamma"),
+                new Wait(80));
+        assertThat(federation.agents.writers()).containsExactly(gamma.name);
+
+        federation.play(new Restore(0), new Act.Delete(MemberCluster.key(gamma.name)), WATCH);
+        overrule(alpha, gamma);
+        federation.play(WATCH);
+        assertThat(protection().reason()).contains("gamma may have taken over");
+
+        if (isLost) {
+            federation.agents.recordObsoleteVolume(gamma.name);
+            federation.play(new Act.Delete(Manifests.PROTECTED), WATCH, new Apply("orders"));
+        } else {
+            federation.play(new Apply("gamma"));
+        }
+        federation.play(WATCH, WATCH);
+        assertThat(federation.agents.writers())
+                .as(protection().toString())
+                .containsExactly(isLost ? alpha.name : gamma.name);
+    }
+
+    @Test
+    void deletingTheMembersDoesNotHideTheirLeases() {
+        federation.play(new BackUp(), new Restore(0), new Wait(5));
+        federation.members.forEach(
+                member -> federation.play(new Act.Delete(MemberCluster.key(member.name))));
+
+        federation.play(new Resume());
+
+        assertThat(control().isStale()).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void aRestoreRepeatsNoDeletionOfData() {
+        federation.play(
+                new Apply("queue"),
+                WATCH,
+                new BackUp(),
+                new Act.Delete(Manifests.workload("queue")),
+                new BackUp(),
+                WATCH,
+                new Restore(1),
+                new Resume(),
+                WATCH);
+        assertThat(LossChecks.runningPods(federation.members, "queue")).isEqualTo(2);
+
+        federation.play(new Restore(0), new Resume(), WATCH);
+
+        assertThat(control().isPaused()).isFalse();
+        assertThat(LossChecks.runningPods(federation.members, "queue")).isEqualTo(2);
     }
 
     private void exportAndBackUp() {

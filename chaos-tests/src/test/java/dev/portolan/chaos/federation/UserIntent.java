@@ -128,6 +128,20 @@ final class UserIntent {
                 .forEach(application -> allow(application, Consent.STOP));
     }
 
+    /**
+     * Disks that return into a pause look like a restart, so the deletions of that pause count
+     * again.
+     */
+    void repeatDeletions(Predicate<ResourceKey> isAbsent) {
+        for (ResourceKey key : history.keySet()) {
+            history.get(key).reversed().stream()
+                    .map(Written::version)
+                    .filter(version -> version.isDeleted() && isAbsent.test(key))
+                    .findFirst()
+                    .ifPresent(deletion -> recordVersion(key, deletion));
+        }
+    }
+
     /** Lets a number of pods stop, at any time. */
     void allowScaleDown(String application, int pods) {
         surplusPods.add(application, pods);

@@ -130,7 +130,11 @@ final class VirtualAgents {
         groups.values().forEach(group -> group.ledger.recordStatus(status));
     }
 
-    void recordSuccessOfRestore() {
-        groups.values().forEach(group -> group.ledger.recordSuccessOfRestore());
+    void recordSuccessOfRestore(List<ClusterName> joined) {
+        groups.values().forEach(group -> group.ledger.recordSuccessOfRestore(joined));
+    }
+
+    void recordObsoleteVolume(ClusterName member) {
+        groups.values().forEach(group -> group.ledger.recordObsoleteVolume(member));
     }
 }

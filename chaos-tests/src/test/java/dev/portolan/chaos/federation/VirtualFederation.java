@@ -62,7 +62,12 @@ final class VirtualFederation {
 
     private UnaryOperator<ControlEndpoint> interceptor = UnaryOperator.identity();
     private VirtualLeader leader;
+
+    /** The node that makes the current writes, which may be a deposed one. */
+    private VirtualLeader stepping;
+
     private ChangeCursor controlChanges;
+    private Instant deposedUntil = Instant.MIN;
 
     /** Starts a federation whose members have joined, and have no application yet. */
     VirtualFederation(long seed, Path directory) {
@@ -136,6 +141,9 @@ final class VirtualFederation {
             case Act.RollBackDisks(int age) -> {
                 intent.recordRollbackOfDisks();
                 backup(age).map(Backup::state).ifPresent(this::replaceControlCluster);
+                if (leader.control().isStale()) {
+                    intent.repeatDeletions(key -> operator.get(key).isEmpty());
+                }
             }
             case Act.Approve() -> operator.approveRemovals();
             case Act.Pause() -> operator.request("paused", true);
@@ -150,6 +158,7 @@ final class VirtualFederation {
             case Act.ChangeLeader(int secondsWithout) -> {
                 leader.loseQuorum();
                 stopAfter(DEPOSED_TIME, leader);
+                deposedUntil = clock.instant().plus(DEPOSED_TIME);
                 advance(Duration.ofSeconds(secondsWithout));
                 elect(leader.state());
             }
@@ -254,7 +263,7 @@ final class VirtualFederation {
         trace.add("write " + member.name, change);
         placements.checkWrite(member, change);
         ResourceKey key = change.object().key();
-        if (leader.control().isStale()
+        if (stepping.control().isStale()
                 && (Manifests.WORKLOAD_TYPES.contains(key.type())
                         || key.type().equals(ResourceType.VOLUME_CLAIMS))) {
             throw new Violation(
@@ -267,6 +276,7 @@ final class VirtualFederation {
     /** A second control cluster may only vote, and deliver endpoints where no leader shows. */
     private void refuseWrite(VirtualMember member, WatchEvent change) {
         if (ManagedMetadata.isImport(change.object().content()) && lapses.isRecentIn(member)) {
+            losses.recordWriteOfRehearsal(member.name, change.object().key());
             return;
         }
         Function<StoredObject, VolumeGroup.Spec> withoutVote =
@@ -292,6 +302,13 @@ final class VirtualFederation {
                 && members.stream().allMatch(VirtualMember::isHealthy);
     }
 
+    /** Takes one step, and more while a deposed leader runs. */
+    void awaitDeposedLeaders() {
+        do {
+            step();
+        } while (clock.instant().isBefore(deposedUntil));
+    }
+
     void advance(Duration duration) {
         for (long steps = duration.dividedBy(FederationClock.STEP); steps > 0; steps--) {
             step();
@@ -301,7 +318,10 @@ final class VirtualFederation {
     private void step() {
         clock.step();
         ControlState before = leader.control();
-        running.forEach(VirtualLeader::step);
+        for (VirtualLeader node : running) {
+            stepping = node;
+            node.step();
+        }
         if (before.isStale() && !leader.control().isStale()) {
             before.status().preview().ifPresent(operator::accept);
         }

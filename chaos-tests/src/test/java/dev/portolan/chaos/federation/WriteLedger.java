@@ -24,10 +24,15 @@ final class WriteLedger {
     private List<Integer> acknowledged = new ArrayList<>();
 
     /**
-     * The writes before a restore that has not succeeded yet. A failover may still return to them.
+     * The writes before the last restore. A failover may return to them, except to {@link
+     * #restoredReplicas}.
      */
     private List<Integer> beforeRestore = List.of();
 
+    /** The members at the time at which the last restore succeeded. */
+    private List<ClusterName> restoredReplicas = List.of();
+
+    private boolean isGivenUp;
     private Optional<ClusterName> writer = Optional.empty();
     private long writerEpoch;
     private int emptyStarts;
@@ -47,8 +52,13 @@ final class WriteLedger {
         hasLostVolume = true;
     }
 
-    void recordSuccessOfRestore() {
-        beforeRestore = List.of();
+    void recordSuccessOfRestore(List<ClusterName> members) {
+        restoredReplicas = members;
+    }
+
+    /** Records that the operator has followed a status, and declared a member's claim obsolete. */
+    void recordObsoleteVolume(ClusterName member) {
+        isGivenUp |= writer.equals(Optional.of(member));
     }
 
     private boolean mayLoseWrites(RecoveryOperation.Type type) {
@@ -101,9 +111,15 @@ final class WriteLedger {
         if (epoch < writerEpoch) {
             return; // A stale member may promote itself, but must not write.
         }
+        if (isGivenUp) {
+            isGivenUp = false;
+            acknowledged = content;
+        }
         int lost = acknowledged.size() - content.size();
         if (!startsWith(acknowledged, content)
-                && !(failoverTargets.contains(member) && startsWith(beforeRestore, content))) {
+                && !(failoverTargets.contains(member)
+                        && !restoredReplicas.contains(member)
+                        && startsWith(beforeRestore, content))) {
             throw new Violation(
                     Violation.Invariant.DATA_STAYS, member + " starts from a diverged volume");
         }
@@ -115,6 +131,7 @@ final class WriteLedger {
         }
         if (lost > 0 && writer.equals(Optional.of(member))) {
             beforeRestore = acknowledged;
+            restoredReplicas = List.of();
         }
         acknowledged = new ArrayList<>(content);
         writer = Optional.of(member);

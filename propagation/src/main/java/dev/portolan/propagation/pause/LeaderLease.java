@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -85,6 +86,18 @@ record LeaderLease(Document object) {
 
     Duration duration() {
         return Duration.ofSeconds(object.at("spec", "leaseDurationSeconds").asInt());
+    }
+
+    boolean expiredBefore(LeaderLease other) {
+        return Duration.between(renewed(), other.renewed()).compareTo(duration()) > 0;
+    }
+
+    Instant renewed() {
+        try {
+            return Instant.parse(object.text("spec", "renewTime"));
+        } catch (DateTimeParseException _) {
+            return Instant.EPOCH; // The time is not signed, and an invalid one proves no renewal.
+        }
     }
 
     /** Returns true if a state neither knows this announcement nor has superseded it. */

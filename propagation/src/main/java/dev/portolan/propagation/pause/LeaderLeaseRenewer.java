@@ -183,7 +183,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
                     member, lease.filter(found -> !connection.wouldRefuse(renewal.apply(found))));
             return true;
         }
-        sightings.forget(member);
+        sightings.clear();
         ResourceKey key = leader.federation().leaderLease();
         Duration duration = leader.options().heartbeatTimeout();
         // A MemberCluster that has never worked must not block the resume of a state that lacks it.

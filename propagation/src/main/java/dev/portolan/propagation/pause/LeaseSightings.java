@@ -17,7 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 public final class LeaseSightings {
-    private record Sighting(Optional<LeaderLease> lease, long unchangedNanos, boolean wasRenewed) {}
+    private record Sighting(Optional<LeaderLease> lease, long unchangedNanos, boolean wasRenewed) {
+        boolean isUnexpired() {
+            return lease.filter(found -> unchangedNanos < found.duration().toNanos()).isPresent();
+        }
+    }
 
     private final Map<ClusterName, Sighting> byMember = new ConcurrentHashMap<>();
 
@@ -53,9 +57,15 @@ public final class LeaseSightings {
         readNanos.remove(member);
     }
 
+    /** Forgets a removed member, unless its lease may be that of a live leader. */
     void forget(ClusterName member) {
-        byMember.remove(member);
+        byMember.computeIfPresent(member, (_, seen) -> seen.isUnexpired() ? seen : null);
         readNanos.remove(member);
+    }
+
+    void clear() {
+        byMember.clear();
+        readNanos.clear();
     }
 
     /** Returns empty if the member answers, and its lease has expired. */
@@ -68,12 +78,11 @@ public final class LeaseSightings {
         if (seen.lease().isEmpty()) {
             return Optional.of(Blocker.Reason.NoLease);
         }
-        return seen.lease()
-                .filter(lease -> seen.unchangedNanos() < lease.duration().toNanos())
-                .map(_ ->
+        return Optional.of(
                         seen.wasRenewed()
                                 ? Blocker.Reason.OtherLeader
-                                : Blocker.Reason.LeaseNotExpired);
+                                : Blocker.Reason.LeaseNotExpired)
+                .filter(_ -> seen.isUnexpired());
     }
 
     Optional<LeaderLease> newest() {
@@ -81,6 +90,17 @@ public final class LeaseSightings {
                 .flatMap(seen -> seen.lease().stream())
                 .max(
                         Comparator.comparingLong((LeaderLease lease) -> lease.leader().term())
-                                .thenComparing(lease -> lease.object().text("spec", "renewTime")));
+                                .thenComparing(LeaderLease::renewed));
+    }
+
+    /** Returns true if the last leader had removed a member, or had let its lease there expire. */
+    boolean wasOutOfReach(ClusterName member) {
+        Optional<LeaderLease> own =
+                Optional.ofNullable(byMember.get(member)).flatMap(Sighting::lease);
+        return own.isPresent()
+                && newest().filter(last ->
+                                last.members().noneMatch(member::equals)
+                                        || own.get().expiredBefore(last))
+                        .isPresent();
     }
 }

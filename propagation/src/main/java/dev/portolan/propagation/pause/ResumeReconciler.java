@@ -278,6 +278,8 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         if (stored.isPresent() && !ObjectFields.isTerminating(stored.get())) {
             signed.forEach(report -> missing.remove(report.member()));
             missing.forEach(member -> objections.putIfAbsent(member, Reason.PrimaryUnconfirmed));
+        } else {
+            objections.values().removeIf(Reason.PrimaryUnconfirmed::equals);
         }
         return objections;
     }

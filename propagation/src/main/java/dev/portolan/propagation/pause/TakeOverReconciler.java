@@ -36,7 +36,6 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
@@ -55,7 +54,8 @@ import java.util.stream.Stream;
  * template, and those that are newer than a stale state. It needs no pause, and changes nothing in
  * a member.
  */
-public record TakeOverReconciler(LeaderContext leader, MemberPort members, TemplateWriter writer)
+public record TakeOverReconciler(
+        LeaderContext leader, MemberPort members, LeaseSightings sightings, TemplateWriter writer)
         implements Reconciler<ResourceKey> {
     private static final String NAME_IT = "; name it to take it over anyway";
 
@@ -174,7 +174,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
                     "has only copies that overrides have changed; apply its manifest again");
         }
         try {
-            return write(key, isNamed, source.get(), copies.values(), snapshot);
+            return write(key, isNamed, source.get(), copies, snapshot);
         } catch (MemberException | DocumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -208,7 +208,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
             ResourceKey key,
             boolean isNamed,
             ClusterName source,
-            Collection<Document> copies,
+            Map<ClusterName, Document> copies,
             FederationSnapshot snapshot) {
         Optional<Document> live =
                 members.get(source, key)
@@ -220,7 +220,7 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         }
         Optional<StoredObject> old = find(key);
         IntSummaryStatistics shares =
-                copies.stream()
+                copies.values().stream()
                         .flatMap(copy -> ManagedMetadata.share(copy).stream())
                         .mapToInt(Integer::intValue)
                         .summaryStatistics();
@@ -237,7 +237,10 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         Optional<String> doubt =
                 old.flatMap(stored ->
                                 CopyTemplate.reasonToKeep(stored.content(), live.get(), control))
-                        .or(() -> isDivided ? uncountedReplicas(snapshot) : Optional.empty());
+                        .or(() ->
+                                isDivided
+                                        ? doubtAboutCount(copies.keySet(), snapshot)
+                                        : Optional.empty());
         if (!isNamed && doubt.isPresent()) {
             return Optional.of(doubt.get() + NAME_IT);
         }
@@ -251,7 +254,10 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         } else if (root.at("/spec/ordinals") instanceof ObjectNode ordinals) {
             ordinals.put(
                     "start",
-                    copies.stream().mapToInt(StatefulSetOrdinals::start).min().orElseThrow());
+                    copies.values().stream()
+                            .mapToInt(StatefulSetOrdinals::start)
+                            .min()
+                            .orElseThrow());
         }
         var namespace = ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name());
         Optional<String> refusal =
@@ -261,11 +267,19 @@ public record TakeOverReconciler(LeaderContext leader, MemberPort members, Templ
         return refusal.or(() -> writer.write(key, Document.wrap(root)));
     }
 
-    private Optional<String> uncountedReplicas(FederationSnapshot snapshot) {
-        return snapshot.members().keySet().stream()
-                .filter(member -> !leader.views().view(member).observed())
-                .findFirst()
-                .map(member -> "may have more replicas in " + member + ", which does not answer");
+    private Optional<String> doubtAboutCount(
+            Set<ClusterName> counted, FederationSnapshot snapshot) {
+        for (ClusterName member : snapshot.members().keySet()) {
+            if (!leader.views().view(member).observed()) {
+                return Optional.of(
+                        "may have more replicas in " + member + ", which does not answer");
+            }
+            if (counted.size() > 1 && counted.contains(member) && sightings.wasOutOfReach(member)) {
+                return Optional.of(
+                        "has replicas in " + member + " that the last leader may have replaced");
+            }
+        }
+        return Optional.empty();
     }
 
     /** A bare template would remove the labels of the copies, such as those of Pod Security. */

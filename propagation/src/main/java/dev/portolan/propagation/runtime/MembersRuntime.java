@@ -112,6 +112,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final EventSink events;
     private final FederationUid federation;
     private final MembersOptions options;
+    private final LeaseSightings sightings;
     private final InstantSource clock;
     private final MemberClients clients;
     private final AgentTunnels tunnels;
@@ -166,6 +167,7 @@ public final class MembersRuntime implements AutoCloseable {
         Controller<ClusterName> connector =
                 ofMembers("connections", _ -> new ConnectionReconciler(connections));
         connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
+        sightings = new LeaseSightings(host.ticker(), options.heartbeatTimeout());
         List<Controller<?>> all = new ArrayList<>(observers(host.ticker(), host.random()));
         all.addAll(leaderControllers(limitedStore, writes, extensions));
         controllers = host.driver().apply(ports, all);
@@ -190,7 +192,7 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** Returns the controllers that follow the store and the members, and pause or resume. */
     private List<Controller<?>> observers(Ticker ticker, RandomGenerator random) {
-        var sightings = new LeaseSightings(ticker, options.heartbeatTimeout());
+
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed()),
                 ofMembers(
@@ -367,7 +369,7 @@ public final class MembersRuntime implements AutoCloseable {
         return Controller.of(
                 "take-over",
                 Concurrency.PER_KEY,
-                term -> new TakeOverReconciler(contextOf(term), sessions, writer));
+                term -> new TakeOverReconciler(contextOf(term), sessions, sightings, writer));
     }
 
     /** Returns the port through which other modules read and write objects in member clusters. */

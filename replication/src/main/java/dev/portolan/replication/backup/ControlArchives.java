@@ -29,8 +29,13 @@ public final class ControlArchives {
 
     private ControlArchives() {}
 
-    /** Takes and stores an archive. */
-    public static void upload(BackupRepository repository, Source source, Instant now)
+    /**
+     * Takes and stores an archive.
+     *
+     * @param epoch a number that each restore changes, so that retention spares the last archive of
+     *     the lost state
+     */
+    public static void upload(BackupRepository repository, Source source, long epoch, Instant now)
             throws IOException {
         var point = new RestorePoint(Generation.NONE, now);
         Path archive = repository.createScratchFile();
@@ -52,7 +57,7 @@ public final class ControlArchives {
         repository.publish(
                 point,
                 new BackupIndex(
-                        0,
+                        epoch,
                         Files.size(archive),
                         "",
                         salt,

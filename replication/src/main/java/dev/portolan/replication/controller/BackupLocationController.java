@@ -296,7 +296,8 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             boolean isDue = schedule.isDue(last, now);
             if (isDue) {
                 try {
-                    ControlArchives.upload(repository, control.archives(), now);
+                    long epoch = ControlState.in(ports.store()).status().resumeTerm();
+                    ControlArchives.upload(repository, control.archives(), epoch, now);
                 } catch (BucketException e) {
                     Optional<Instant> newest = last;
                     throw e.afterMakingRoom(

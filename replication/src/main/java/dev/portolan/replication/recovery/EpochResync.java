@@ -63,7 +63,7 @@ final class EpochResync {
             return newestSpec.map(newest -> reissueGrant(state, newest));
         }
         return highestSeen.compareTo(grant.epoch()) > 0
-                ? Optional.of(keepPrimary(state, highestSeen))
+                ? awaitWitness(state).or(() -> Optional.of(keepPrimary(state, highestSeen)))
                 : yieldFirstGrant(state);
     }
 
@@ -90,6 +90,26 @@ final class EpochResync {
         return state.view().members().keySet().stream()
                 .filter(member -> !state.group().reachable().contains(member))
                 .min(Comparator.naturalOrder());
+    }
+
+    /**
+     * An agent learns of a later epoch from its witnesses, and each of them may be that epoch's
+     * primary.
+     */
+    private static Optional<GroupDecision> awaitWitness(GroupState state) {
+        return state.group().volumeGroups().values().stream()
+                .flatMap(volumeGroup -> volumeGroup.spec().lease().stream())
+                .flatMap(terms -> terms.witnesses().stream())
+                .map(VolumeGroup.Target::member)
+                .filter(witness -> !state.group().reachable().contains(witness))
+                .min(Comparator.naturalOrder())
+                .map(witness ->
+                        state.unfenced(
+                                ProtectionPhase.Fenced,
+                                witness
+                                        + " may have taken over, and have newer writes; join it"
+                                        + " again. If it is lost for good, delete this"
+                                        + " ProtectedApplication and apply it again"));
     }
 
     /** Reissues the grant described by the newest VolumeGroup spec on any member. */

@@ -306,7 +306,7 @@ class GenerationBackupTest {
     void pruningControlArchivesReadsFewIndexesHoweverManyALockKeeps() throws IOException {
         lock = Optional.of(new S3Bucket.ObjectLock(S3Bucket.LockMode.Compliance, "160h"));
         for (int hour = 0; hour < 210; hour++) {
-            storeArchive(hour < 2 ? 100 : 1);
+            storeArchive(hour < 2 ? 100 : 1, 0);
         }
         // A copy of the bucket has the indexes long after their data.
         for (ObjectStore.Item index : bucket.list("index/")) {
@@ -329,10 +329,25 @@ class GenerationBackupTest {
         }
     }
 
-    private void storeArchive(int bytes) throws IOException {
+    @Test
+    void pruningSparesTheLastArchiveBeforeARestore() throws IOException {
+        for (int hour = 0; hour < 6; hour++) {
+            storeArchive(100 + hour, hour < 2 ? 0 : 7);
+        }
+
+        try (BackupRepository repository = repository()) {
+            repository.pruneUnshared(new Retention(1, 0, 0, 0, "1000h"), Optional.empty());
+
+            assertThat(ControlArchives.download(repository, repository.backups().getLast()))
+                    .hasSize(101);
+        }
+    }
+
+    private void storeArchive(int bytes, long epoch) throws IOException {
         bucket.now = bucket.now.plusSeconds(3600);
         try (BackupRepository repository = repository()) {
-            ControlArchives.upload(repository, out -> out.write(new byte[bytes]), bucket.now);
+            ControlArchives.upload(
+                    repository, out -> out.write(new byte[bytes]), epoch, bucket.now);
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
 import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
@@ -186,8 +187,8 @@ public final class RestoredState {
     }
 
     /**
-     * Returns the records that a stale state must not act on: the volumes' leases, and the Removals
-     * of imports. Those name no UID, and the service may have been exported again.
+     * Returns the records that a stale state must not act on: the volumes' leases, and some
+     * Removals.
      */
     private static SortedSet<ResourceKey> outdatedIn(FederationState state) {
         Stream<StoredObject> leases =
@@ -195,13 +196,26 @@ public final class RestoredState {
                         .flatMap(grant -> state.get(VolumeGroup.leaseKey(grant.group())).stream());
         Stream<StoredObject> removals =
                 state.list(ResourceType.REMOVALS, Namespace.NONE).stream()
-                        .filter(removal ->
-                                removal.content()
-                                        .text("spec", "template", "resource")
-                                        .equals(ResourceType.SERVICE_IMPORTS.toString()));
+                        .filter(removal -> isOutdated(removal.content()));
         return Stream.concat(leases, removals)
                 .map(StoredObject::key)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * The Removal of an import names no UID, and the service may have been exported again. A
+     * deletion may have been undone by an earlier restore, so its data may be in use again.
+     */
+    private static boolean isOutdated(Document removal) {
+        return ObjectFields.tryRead(removal, Removal::read)
+                .filter(found -> {
+                    ResourceType type = found.template().key().type();
+                    return type.equals(ResourceType.SERVICE_IMPORTS)
+                            || found.deletion()
+                                    .filter(deletion -> deletion.withClaims() || type.holdsData())
+                                    .isPresent();
+                })
+                .isPresent();
     }
 
     private static boolean marksStale(WatchEvent event) {
