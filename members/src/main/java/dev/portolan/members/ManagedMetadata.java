@@ -207,6 +207,16 @@ public final class ManagedMetadata {
     }
 
     /**
+     * Returns a copy from which to build a write. Under the new term, a lost state's revision would
+     * bar all updates.
+     */
+    public static Document withoutLostRevision(Document copy, ControlState control) {
+        return predatesResume(copy, control)
+                ? copy.edit(root -> root.withObject("/metadata/annotations").put(REVISION, "0"))
+                : copy;
+    }
+
+    /**
      * Returns true if a former leader wrote a copy after its last recorded announcement. No lease
      * then shows whether the log still has the copy's revision, or was rolled back.
      */

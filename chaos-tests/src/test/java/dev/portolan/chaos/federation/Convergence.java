@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -67,6 +68,15 @@ final class Convergence {
             federation.play(new Act.Delete(job));
         }
         wanted.forEach(application -> federation.play(new Act.Apply(application)));
+        if (federation
+                .leader()
+                .control()
+                .cause()
+                .equals(Optional.of(ControlState.Cause.Requested))) {
+            // That pause refuses some edits.
+            federation.play(new Act.Resume());
+            wanted.forEach(application -> federation.play(new Act.Apply(application)));
+        }
         await();
     }
 

@@ -78,6 +78,13 @@ final class LossChecks {
         Document object = change.object().content();
         if (key.equals(Manifests.PROTECTED)) {
             agents.recordStatus(ProtectedApplication.read(object).status());
+            if (!object.has("status", "primary") && intent.protectionEnds() > 0) {
+                // A new protection cannot look for newer data in a cluster that the operator has
+                // removed.
+                members.stream()
+                        .filter(member -> operator.get(MemberCluster.key(member.name)).isEmpty())
+                        .forEach(member -> agents.recordObsoleteVolume(member.name));
+            }
         } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             checkStrays(MemberCluster.read(object));
         } else if (key.type().equals(ResourceType.RECOVERY_OPERATIONS)

@@ -533,6 +533,33 @@ final class PauseStoriesTest {
         assertThat(LossChecks.runningPods(federation.members, "queue")).isEqualTo(2);
     }
 
+    @Test
+    @Tag("long")
+    void anUnnoticedRollbackFailsNothingOver() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new Outage("beta", Fault.CUT_FROM_CONTROL, 120),
+                new Wait(110),
+                new BackUp(),
+                new Outage("gamma", Fault.ISOLATED, 200),
+                new Wait(120),
+                new Recover(RecoveryOperation.Type.Failover, "beta"),
+                new Wait(70));
+        assertThat(federation.agents.writers()).containsExactly(beta.name);
+
+        federation.play(
+                new Outage("alpha", Fault.CUT_FROM_CONTROL, 200),
+                new Outage("beta", Fault.CUT_FROM_CONTROL, 200),
+                new Act.RollBackDisks(0),
+                WATCH,
+                new Recover(RecoveryOperation.Type.Failover, "gamma"),
+                WATCH,
+                WATCH);
+
+        assertThat(protection().reason()).contains("neither it nor beta has answered");
+    }
+
     private void exportAndBackUp() {
         for (VirtualMember member : federation.members) {
             federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));

@@ -67,6 +67,8 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
      * @param leaders the latest leaders since then, oldest first
      * @param notTakenOver the reason for each copy that the last take-over left out
      * @param unheard the overruled members that may run protected applications of a lost state
+     * @param unchecked the members that have not answered since a time without a leader, in which
+     *     the disks may have been rolled back
      */
     @RecordBuilder
     public record Status(
@@ -76,11 +78,13 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             long resumeTerm,
             List<Leader> leaders,
             Map<String, String> notTakenOver,
-            List<ClusterName> unheard)
+            List<ClusterName> unheard,
+            List<ClusterName> unchecked)
             implements ControlStateStatusBuilder.With {
         public Status {
             leaders = List.copyOf(leaders);
             unheard = List.copyOf(unheard);
+            unchecked = List.copyOf(unchecked);
             notTakenOver = ImmutableSortedMap.copyOf(notTakenOver);
         }
     }

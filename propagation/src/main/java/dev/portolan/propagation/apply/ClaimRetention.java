@@ -119,8 +119,10 @@ public final class ClaimRetention {
         if (isStopped(copy) && !isOutdated) {
             return Optional.empty();
         }
+        Document source =
+                ManagedMetadata.withoutLostRevision(copy, context.desiredState().control());
         Document body =
-                stoppedManifest(isOutdated ? retaining(copy, "whenDeleted") : copy, federation);
+                stoppedManifest(isOutdated ? retaining(source, "whenDeleted") : source, federation);
         return Optional.of(new CopyPlan.Apply(key, body, REASON, Optional.of(copy), false));
     }
 

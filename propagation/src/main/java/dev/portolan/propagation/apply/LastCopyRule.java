@@ -28,7 +28,9 @@ final class LastCopyRule {
         if (!scalesDown && !desired.isProtected()) {
             return Optional.empty();
         }
-        var copy = new DesiredObject(asTemplate(live, desired), 0, Map.of()).withUid("");
+        Document source =
+                ManagedMetadata.withoutLostRevision(live, context.desiredState().control());
+        var copy = new DesiredObject(asTemplate(source, desired), 0, Map.of()).withUid("");
         String gateImage = desired.isProtected() ? context.cluster().spec().volumeGateImage() : "";
         Document body =
                 desired.custom()

@@ -88,8 +88,8 @@ record LeaderLease(Document object) {
         return Duration.ofSeconds(object.at("spec", "leaseDurationSeconds").asInt());
     }
 
-    boolean expiredBefore(LeaderLease other) {
-        return Duration.between(renewed(), other.renewed()).compareTo(duration()) > 0;
+    boolean expiredBefore(Instant time) {
+        return Duration.between(renewed(), time).compareTo(duration()) > 0;
     }
 
     Instant renewed() {

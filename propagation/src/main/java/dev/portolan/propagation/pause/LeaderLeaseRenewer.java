@@ -190,7 +190,10 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         Set<ClusterName> joined =
                 Maps.filterValues(snapshot.members(), found -> found.cluster().wasEverReady())
                         .keySet();
-        return recordAnnouncement()
+        // An unexpired lease shows that no unknown leader has come between its holder and this one.
+        boolean hasGap =
+                lease.map(found -> found.expiredBefore(leader.clock().instant())).orElse(true);
+        return recordAnnouncement(hasGap ? joined : Set.of())
                 .map(self -> LeaderLease.of(key, self, joined, duration))
                 .map(renewal)
                 .map(object -> connection.apply(object, term, MemberConnection.WriteGuard.NONE))
@@ -200,8 +203,10 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
     /**
      * Returns what the log allows this leader to announce; empty after a conflict. It advances only
      * if a member was changed, so an idle log stays idle.
+     *
+     * @param unchecked the members that may know a later state, if this is the first announcement
      */
-    private synchronized Optional<Leader> recordAnnouncement() {
+    private synchronized Optional<Leader> recordAnnouncement(Set<ClusterName> unchecked) {
         Optional<StoredObject> stored = leader.store().getLocal(ControlState.KEY);
         ControlState control = ControlState.of(stored);
         List<Leader> leaders = new ArrayList<>(control.status().leaders());
@@ -220,6 +225,9 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             leaders.removeFirst();
         }
         ControlState.Status status = control.status().withLeaders(leaders);
+        if (recorded.isEmpty() && leaders.size() > 1 && !unchecked.isEmpty()) {
+            status = status.withUnchecked(List.copyOf(unchecked));
+        }
         Instant now = leader.clock().instant();
         List<Write> writes = new ArrayList<>();
         writes.add(control.withStatus(status).replacing(stored, now));

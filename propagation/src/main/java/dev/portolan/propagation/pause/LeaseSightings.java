@@ -100,7 +100,7 @@ public final class LeaseSightings {
         return own.isPresent()
                 && newest().filter(last ->
                                 last.members().noneMatch(member::equals)
-                                        || own.get().expiredBefore(last))
+                                        || own.get().expiredBefore(last.renewed()))
                         .isPresent();
     }
 }

@@ -109,7 +109,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                         next.status().resumeTerm(),
                         control.spec().overrule());
             }
-            return control.isPaused() || !control.status().unheard().isEmpty()
+            return control.isPaused()
+                            || !control.status().unheard().isEmpty()
+                            || !control.status().unchecked().isEmpty()
                     ? ReconcileResult.after(leader.options().probeInterval())
                     : ReconcileResult.DONE;
         });
@@ -130,6 +132,7 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                         control.status()
                                 .withStale(control.status().stale().map(this::dated))
                                 .withPreview(preview)
+                                .withUnchecked(unchecked(control, snapshot))
                                 .withUnheard(unheard(control.status().unheard(), snapshot)));
         if (!control.isStale() || control.spec().paused() || !control.spec().takeOver().isEmpty()) {
             waiting.reset();
@@ -188,6 +191,14 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         return names.stream()
                 .filter(snapshot.members()::containsKey)
                 .filter(name -> !isListed(name, snapshot) || hasUnknownGroup(name))
+                .toList();
+    }
+
+    /** A member is observed only after its lease has been checked. */
+    private List<ClusterName> unchecked(ControlState control, FederationSnapshot snapshot) {
+        return control.status().unchecked().stream()
+                .filter(snapshot.members()::containsKey)
+                .filter(name -> !leader.views().view(name).observed())
                 .toList();
     }
 

@@ -59,7 +59,8 @@ final class FailoverDecider {
         String problem = state.grant().primary() + " is not ready";
         ReplicationPolicy.AutoFailover autoFailover = context.policy().autoFailover();
         // Groups never part, so a failover that has begun goes on.
-        if (context.view().paused() && context.view().isGrantedTo(state.grant().primary())) {
+        if (context.view().control().isPaused()
+                && context.view().isGrantedTo(state.grant().primary())) {
             return waiting(
                     state,
                     problem

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease.Entry;
+import dev.portolan.replication.view.ApplicationView;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +90,9 @@ record FencingProof(GroupState state, List<Entry> live) {
                     && !state.timers().closedSince().containsKey(terms)
                     && (state.volumeGroupOn(terms.primary()).isEmpty()
                             || (!entry.guarded() && reportsUnguardedPods(state, terms)))) {
-                Optional<String> problem = whyUnsealable(state, entry);
+                Optional<String> problem =
+                        whyUnsealable(state, entry)
+                                .or(() -> unknownSuccessor(state, terms.primary()));
                 if (problem.isPresent()) {
                     return Optional.of(askForAttestation(state, terms.primary(), problem.get()));
                 }
@@ -121,6 +124,23 @@ record FencingProof(GroupState state, List<Entry> live) {
                                 + " not respond ("
                                 + MessageText.list(silent)
                                 + ")");
+    }
+
+    /** A primary and one witness can keep a lease that rolled-back disks have no record of. */
+    private static Optional<String> unknownSuccessor(GroupState state, ClusterName primary) {
+        ApplicationView view = state.view();
+        List<ClusterName> unchecked = view.control().status().unchecked();
+        List<ClusterName> others =
+                unchecked.stream()
+                        .filter(member -> !member.equals(primary) && !view.lacksVolumeApi(member))
+                        .toList();
+        if (others.isEmpty()
+                || (view.members().containsKey(primary) && !unchecked.contains(primary))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "neither it nor %s has answered since the control cluster was down, so if its disks were rolled back, each of them may be primary"
+                        .formatted(MessageText.list(others)));
     }
 
     static String askForAttestation(GroupState state, ClusterName primary, String problem) {

@@ -62,7 +62,7 @@ final class PlannedMoveDecider {
         return plannedMove(state)
                 .filter(move ->
                         move.operation().isPresent()
-                                || !state.view().paused()
+                                || !state.view().control().isPaused()
                                 || state.view().application().status().recovery().isPresent())
                 .filter(move ->
                         move.operation().isPresent()

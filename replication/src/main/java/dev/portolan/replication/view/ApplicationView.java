@@ -2,6 +2,7 @@ package dev.portolan.replication.view;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -50,7 +51,7 @@ import java.util.stream.Stream;
  * @param retained while a Restore asks for them: the retained copies of this namespace
  * @param renumbered the members in which overrides change the ordinals of a StatefulSet
  * @param copyChecks the checks of overridden copies, for the ready members that could take over
- * @param paused whether the control cluster is paused, so that only requested moves begin
+ * @param control the state of the control cluster; in a pause, only requested moves begin
  * @param hookPermission the members that may get the application's current hooks
  */
 public record ApplicationView(
@@ -69,7 +70,7 @@ public record ApplicationView(
         PlacePermission hookPermission,
         BackupView backups,
         FederationKey signer,
-        boolean paused) {
+        ControlState control) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);

@@ -262,7 +262,7 @@ public final class ApplicationViewReader {
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups),
                         FederationKey.in(store),
-                        ControlState.in(store).isPaused());
+                        ControlState.in(store));
         return new Result(view, surplus);
     }
 

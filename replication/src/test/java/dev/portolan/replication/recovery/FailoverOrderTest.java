@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -65,8 +66,7 @@ class FailoverOrderTest {
                         PlacePermission.EVERYWHERE,
                         BackupView.NONE,
                         new FederationKey(Optional.empty()),
-
-                        /* paused= */ false);
+                        ControlState.INITIAL);
         return FailoverOrder.reasonToWait(view, Duration.ofSeconds(overdueSeconds)).orElse("");
     }
 

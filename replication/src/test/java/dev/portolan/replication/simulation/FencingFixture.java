@@ -2,6 +2,7 @@ package dev.portolan.replication.simulation;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -152,7 +153,6 @@ final class FencingFixture {
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,
                 new FederationKey(Optional.empty()),
-
-                /* paused= */ false);
+                ControlState.INITIAL);
     }
 }

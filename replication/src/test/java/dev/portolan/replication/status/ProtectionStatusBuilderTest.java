@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.VolumeGroupFixture;
@@ -214,8 +215,7 @@ class ProtectionStatusBuilderTest {
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,
                 new FederationKey(Optional.empty()),
-
-                /* paused= */ false);
+                ControlState.INITIAL);
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {

@@ -88,6 +88,10 @@ spec:
                   type: array
                   description: The overruled members that may run protected applications of a lost state. New protection waits for their answer.
                   items: {type: string}
+                unchecked:
+                  type: array
+                  description: The members that have not answered since a time without a leader. If they include a primary and another member, a failover needs an attestation.
+                  items: {type: string}
                 notTakenOver:
                   type: object
                   description: The reason for each copy that the last take-over left out.
