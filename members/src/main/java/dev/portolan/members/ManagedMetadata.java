@@ -198,10 +198,12 @@ public final class ManagedMetadata {
         return numericAnnotation(object, TERM).map(Term::new);
     }
 
-    /**
-     * Returns true if a copy was last written before a stale control cluster resumed, so from a
-     * state that may be lost.
-     */
+    /** Returns true if a copy may come from a state that a restore or a rollback has lost. */
+    public static boolean mayBeOfLostState(Document copy, ControlState control) {
+        return predatesResume(copy, control) || isUnannounced(copy, control);
+    }
+
+    /** Returns true if a copy was last written before a stale control cluster resumed. */
     public static boolean predatesResume(Document copy, ControlState control) {
         return term(copy).filter(term -> term.value() < control.status().resumeTerm()).isPresent();
     }
@@ -211,7 +213,7 @@ public final class ManagedMetadata {
      * bar all updates.
      */
     public static Document withoutLostRevision(Document copy, ControlState control) {
-        return predatesResume(copy, control)
+        return mayBeOfLostState(copy, control)
                 ? copy.edit(root -> root.withObject("/metadata/annotations").put(REVISION, "0"))
                 : copy;
     }
@@ -220,7 +222,7 @@ public final class ManagedMetadata {
      * Returns true if a former leader wrote a copy after its last recorded announcement. No lease
      * then shows whether the log still has the copy's revision, or was rolled back.
      */
-    public static boolean isUnannounced(Document copy, ControlState control) {
+    private static boolean isUnannounced(Document copy, ControlState control) {
         List<ControlState.Leader> leaders = control.status().leaders();
         long term = term(copy).map(Term::value).orElse(0L);
         long revision = revision(copy).map(Revision::value).orElse(0L);

@@ -19,6 +19,10 @@ import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
 
 import java.io.ByteArrayOutputStream;
 import java.net.URLDecoder;
@@ -192,5 +196,17 @@ public final class InProcessApiClient {
                 .as("%s %s: %s", method, path, response.text("message"))
                 .isEqualTo(code);
         return response;
+    }
+
+    /** Stores an object that only Portolan may write. The JSON has single quotes. */
+    void store(ResourceType type, Namespace namespace, String json) {
+        Document object =
+                Document.parse(json.replace('\'', '"'))
+                        .edit(root ->
+                                root.withObject("/metadata").put("namespace", namespace.name()));
+        var _ =
+                store().write(
+                                Write.create(
+                                        new ResourceKey(type, namespace, object.name()), object));
     }
 }

@@ -109,11 +109,9 @@ final class OverrideAdmissionTest {
                         .getFirst()
                         .key()
                         .name();
-        api.expect(
-                201,
-                "root",
-                "POST",
-                POLICIES.replace("placementpolicies", "placements"),
+        api.store(
+                ResourceType.PLACEMENTS,
+                Namespace.of("default"),
                 """
                 {'metadata':{'name':'web-deployment'},'spec':{'policy':'PlacementPolicy default/%s',
                  'workload':{'apiVersion':'apps/v1','kind':'Deployment','name':'web'}}}

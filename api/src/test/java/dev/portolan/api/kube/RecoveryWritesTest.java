@@ -5,12 +5,8 @@ import static dev.portolan.api.kube.TenantManifests.binding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.object.ObjectSkeleton;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
 
@@ -274,7 +270,10 @@ final class RecoveryWritesTest {
                 "POST",
                 "/api/v1/namespaces",
                 "{'metadata':{'name':'portolan-system'}}");
-        storeLease("volume-default.db-default.1");
+        api.store(
+                ResourceType.LEASES,
+                Namespace.SYSTEM,
+                "{'metadata':{'name':'volume-default.db-default.1'}}");
         api.expect(
                 200,
                 "root",
@@ -309,7 +308,7 @@ final class RecoveryWritesTest {
         api.expect(201, "edda", "POST", LEASES, "{'metadata':{'name':'controller'}}");
         api.expect(403, "edda", "POST", LEASES, lease);
         api.expect(403, "root", "POST", LEASES, lease);
-        storeLease("volume-default.db-default");
+        api.store(ResourceType.LEASES, Namespace.SYSTEM, lease);
         api.expect(
                 403,
                 "edda",
@@ -375,17 +374,5 @@ final class RecoveryWritesTest {
                 "{'metadata':{'name':'%s'},'rules':[{'verbs':['%s'],'apiGroups':['portolan.dev'],'resources':['memberclusters'],'resourceNames':['%s']}]}"
                         .formatted(role, verb, member));
         api.expect(201, "root", "POST", BINDINGS, binding("edda", role));
-    }
-
-    private void storeLease(String name) {
-        var key = new ResourceKey(ResourceType.LEASES, Namespace.SYSTEM, name);
-        var _ =
-                api.store()
-                        .write(
-                                Write.create(
-                                        key,
-                                        Document.wrap(
-                                                ObjectSkeleton.of(
-                                                        "coordination.k8s.io/v1", "Lease", key))));
     }
 }

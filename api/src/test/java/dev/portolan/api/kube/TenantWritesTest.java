@@ -12,6 +12,8 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 
@@ -102,11 +104,9 @@ final class TenantWritesTest {
     @Test
     void soDoesABindingThatHasCopiesButNoPolicyAnyMore() {
         api.expect(201, "ada", "POST", BINDINGS, binding("friend", "view"));
-        api.expect(
-                201,
-                "root",
-                "POST",
-                PORTOLAN_API + "placements",
+        api.store(
+                ResourceType.PLACEMENTS,
+                Namespace.of("default"),
                 "{'metadata':{'name':'friend-view-rolebinding'},'spec':{'workload':{"
                         + "'apiVersion':'rbac.authorization.k8s.io/v1','kind':'RoleBinding',"
                         + "'name':'friend-view'}}}");
@@ -331,11 +331,9 @@ final class TenantWritesTest {
                 "POST",
                 "/api/v1/namespaces",
                 "{'metadata':{'name':'portolan-system'}}");
-        api.expect(
-                201,
-                "root",
-                "POST",
-                "/apis/coordination.k8s.io/v1/namespaces/portolan-system/leases",
+        api.store(
+                ResourceType.LEASES,
+                Namespace.SYSTEM,
                 "{'metadata':{'name':'volume-default.db-default'},'spec':{'holderIdentity':'fra'}}");
         api.expect(200, "edda", "PATCH", db, "{'spec':{'policyRef':'other'}}");
         api.expect(200, "edda", "DELETE", db, "");

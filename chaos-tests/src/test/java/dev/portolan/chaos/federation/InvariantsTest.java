@@ -67,11 +67,11 @@ final class InvariantsTest {
         var alpha = new ClusterName("alpha");
         var beta = new ClusterName("beta");
         var ledger = new WriteLedger(new UserIntent());
-        ledger.recordPromotion(alpha, 1, List.of());
+        ledger.recordPromotion(alpha, 1, List.of(), Optional.empty());
         ledger.recordWrite(alpha, 1, 7);
         ledger.recordWrite(alpha, 1, 8);
 
-        assertThatThrownBy(() -> ledger.recordPromotion(beta, 2, List.of(7)))
+        assertThatThrownBy(() -> ledger.recordPromotion(beta, 2, List.of(7), Optional.of(1)))
                 .hasMessageStartingWith("DATA_STAYS");
         assertThatThrownBy(() -> ledger.recordWrite(beta, 2, 9))
                 .hasMessageStartingWith("ONE_WRITER");

@@ -86,6 +86,9 @@ final class LossChecks {
                         .forEach(member -> agents.recordObsoleteVolume(member.name));
             }
         } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            if (change.type() == WatchEvent.Type.ADDED) {
+                intent.recordJoin();
+            }
             checkStrays(MemberCluster.read(object));
         } else if (key.type().equals(ResourceType.RECOVERY_OPERATIONS)
                 && object.text("spec", "type").equals("Restore")
@@ -129,7 +132,9 @@ final class LossChecks {
                                         .filter(member -> member.name.equals(share.cluster()))
                                         .toList(),
                                 application);
-                intent.allowScaleDown(application, (int) Math.max(0, running - share.replicas()));
+                // A stray's ordinals may run in another member by now.
+                int kept = placement.spec().ordinals().isEmpty() ? share.replicas() : 0;
+                intent.allowScaleDown(application, (int) Math.max(0, running - kept));
             }
         }
     }

@@ -16,6 +16,8 @@ final class RegressionSeedsTest {
     @CsvSource({
         "2541, a deleted application blocks no resume",
         "2987, a copy that was stopped after a restore starts again",
+        "4086, a Restore that a backup has caught halfway ends",
+        "4262, a revision of an unnoticed rollback bars no update",
     })
     void keepsTheInvariants(long seed, String expectation, @TempDir Path directory) {
         assertThat(Story.random(seed, directory).violation()).as(expectation).isEmpty();

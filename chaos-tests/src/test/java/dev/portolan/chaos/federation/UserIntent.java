@@ -85,6 +85,11 @@ final class UserIntent {
         lastLossOfState = calmTime;
     }
 
+    /** A member that joins again shows only now what the control cluster has forgotten about it. */
+    void recordJoin() {
+        lastLossOfState = calmTime;
+    }
+
     boolean hasLostState() {
         return lossesOfState > 0;
     }

@@ -16,6 +16,7 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.agent.SimulatedAgent;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,8 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
 
     /** The agents whose VolumeGroup is gone. Their nodes still have the snapshots. */
     private final Map<ClusterName, SimulatedAgent> retired = new TreeMap<>();
+
+    private final Map<Generation, Integer> writesBySnapshot = new HashMap<>();
 
     /** The UID that each agent has last seen of each claim. */
     private final Table<SimulatedAgent, ResourceKey, String> volumes = HashBasedTable.create();
@@ -204,11 +207,16 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
 
     @Override
     public void onSnapshot(Generation number, int writes) {
-        // The ledger compares the content at a promotion instead.
+        writesBySnapshot.put(number, writes);
     }
 
     @Override
     public void onPromotion(ClusterName member, long epoch, List<Integer> content) {
-        ledger.recordPromotion(member, epoch, content);
+        Optional<Integer> snapshot =
+                agents.get(member)
+                        .volumeGroup()
+                        .flatMap(group -> group.spec().promote())
+                        .map(writesBySnapshot::get);
+        ledger.recordPromotion(member, epoch, content, snapshot);
     }
 }

@@ -101,7 +101,12 @@ final class WriteLedger {
         acknowledged.add(value);
     }
 
-    void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
+    /**
+     * @param snapshot the number of writes in the snapshot that the grant names; a first grant
+     *     names none
+     */
+    void recordPromotion(
+            ClusterName member, long epoch, List<Integer> content, Optional<Integer> snapshot) {
         if (content.isEmpty() && writer.isPresent() && emptyStarts < intent.protectionEnds()) {
             // A new protection knows none of the earlier writes. They stay in their claim.
             emptyStarts++;
@@ -111,10 +116,10 @@ final class WriteLedger {
         if (epoch < writerEpoch) {
             return; // A stale member may promote itself, but must not write.
         }
-        if (isGivenUp) {
-            isGivenUp = false;
+        if (isGivenUp && snapshot.isEmpty()) {
             acknowledged = content;
         }
+        isGivenUp = false;
         int lost = acknowledged.size() - content.size();
         if (!startsWith(acknowledged, content)
                 && !(failoverTargets.contains(member)
@@ -123,7 +128,9 @@ final class WriteLedger {
             throw new Violation(
                     Violation.Invariant.DATA_STAYS, member + " starts from a diverged volume");
         }
-        if (lost > 0 && (content.isEmpty() || !failoverTargets.contains(member))) {
+        if (lost > 0
+                && ((content.isEmpty() && !snapshot.equals(Optional.of(0)))
+                        || !failoverTargets.contains(member))) {
             throw new Violation(
                     Violation.Invariant.DATA_STAYS,
                     "%s starts without %d of %d writes, and no failover accounts for that"

@@ -101,7 +101,7 @@ record ApplyGuard(
                 .filter(live ->
                         live.isAfter(own)
                                 && !control.isStale()
-                                && !ManagedMetadata.predatesResume(existing, control))
+                                && !ManagedMetadata.mayBeOfLostState(existing, control))
                 .map(live -> "the member has revision " + live + ", which is newer than " + own);
     }
 

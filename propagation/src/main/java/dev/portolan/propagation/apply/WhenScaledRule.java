@@ -64,8 +64,7 @@ record WhenScaledRule(long requestedEnd, Set<ResourceKey> usedObjects, ControlSt
     }
 
     private boolean mayRollBack(Document live) {
-        return ManagedMetadata.predatesResume(live, control)
-                || ManagedMetadata.isUnannounced(live, control)
+        return ManagedMetadata.mayBeOfLostState(live, control)
                 || live.has("metadata", "annotations", ManagedMetadata.ROLLING_BACK);
     }
 

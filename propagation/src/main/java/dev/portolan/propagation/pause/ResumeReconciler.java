@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -196,10 +197,12 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
 
     /** A member is observed only after its lease has been checked. */
     private List<ClusterName> unchecked(ControlState control, FederationSnapshot snapshot) {
-        return control.status().unchecked().stream()
-                .filter(snapshot.members()::containsKey)
-                .filter(name -> !leader.views().view(name).observed())
-                .toList();
+        List<ClusterName> names =
+                control.status().unchecked().stream()
+                        .filter(name -> !leader.views().view(name).observed())
+                        .toList();
+        // A removed primary still counts beside a silent member.
+        return Collections.disjoint(snapshot.members().keySet(), names) ? List.of() : names;
     }
 
     private boolean hasUnknownGroup(ClusterName name) {

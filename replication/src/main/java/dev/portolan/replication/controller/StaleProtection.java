@@ -24,6 +24,7 @@ import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -218,6 +219,12 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
     private Status following(GroupReport primary, Status before, Optional<ClusterName> preferred) {
         ClusterName name = primary.member();
         Optional<MemberCluster> member = ports.member(MemberCluster.key(name));
+        Optional<Recovery> completed =
+                before.recovery()
+                        .filter(move ->
+                                move.to().equals(name)
+                                        && move.epoch().compareTo(before.epoch()) > 0)
+                        .map(move -> move.completedAt(now()));
         Status status =
                 before.withPrimary(Optional.of(name))
                         .withEpoch(primary.epoch())
@@ -225,6 +232,7 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                         .withPrimaryClusterId(
                                 member.map(found -> found.status().clusterId()).orElse(""))
                         .withRecovery(Optional.empty())
+                        .withLastRecovery(completed.or(before::lastRecovery))
                         .withFailbackSuspended(preferred.filter(other -> !other.equals(name)));
         VolumeGroup.Spec spec = primary.group().spec();
         String message = "the workload may run on the primary";

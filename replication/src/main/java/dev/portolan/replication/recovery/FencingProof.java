@@ -59,7 +59,9 @@ record FencingProof(GroupState state, List<Entry> live) {
                 since = now;
             }
             // An unguarded pod outlives its lease, so the epoch's last terms then stay recorded.
-            if (since != null && (entry.guarded() || !successors.isEmpty())) {
+            if (since != null
+                    && (entry.guarded() || !successors.isEmpty())
+                    && unknownSuccessor(state, terms.primary()).isEmpty()) {
                 if (since.plus(terms.duration()).plus(maxClockDrift).compareTo(now) <= 0) {
                     continue;
                 }
@@ -132,14 +134,14 @@ record FencingProof(GroupState state, List<Entry> live) {
         List<ClusterName> unchecked = view.control().status().unchecked();
         List<ClusterName> others =
                 unchecked.stream()
+                        .filter(view.members()::containsKey)
                         .filter(member -> !member.equals(primary) && !view.lacksVolumeApi(member))
                         .toList();
-        if (others.isEmpty()
-                || (view.members().containsKey(primary) && !unchecked.contains(primary))) {
+        if (others.isEmpty() || !unchecked.contains(primary)) {
             return Optional.empty();
         }
         return Optional.of(
-                "neither it nor %s has answered since the control cluster was down, so if its disks were rolled back, each of them may be primary"
+                "neither it nor %s has answered since the control cluster was down, so if its disks were rolled back, stop the workload in each of them"
                         .formatted(MessageText.list(others)));
     }
 
