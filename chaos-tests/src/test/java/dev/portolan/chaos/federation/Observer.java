@@ -132,16 +132,24 @@ final class Observer {
         for (StoredObject pod : ofApplications(members.apply(member), ResourceType.PODS)) {
             Document content = pod.content();
             pods.add(
-                    "%s pods of %s %s from act %d"
+                    "%s pods of %s %s from %s"
                             .formatted(
                                     member,
                                     content.text("metadata", "labels", "app"),
                                     ObjectFields.isTerminating(content)
                                             ? "Terminating"
                                             : content.text("status", "phase"),
-                                    origin(member, pod, act)));
+                                    originOfPod(member, pod, act)));
         }
         pods.forEachEntry((description, count) -> facts.add(description + ": " + count));
+    }
+
+    /** A ReplicaSet that scales down chooses at random among pods of a similar age (KEP-2185). */
+    private String originOfPod(String member, StoredObject pod, int act) {
+        int origin = origin(member, pod, act);
+        return origin < act && pod.content().labels().containsKey("pod-template-hash")
+                ? "an earlier act"
+                : "act " + origin;
     }
 
     private int origin(String member, StoredObject object, int act) {

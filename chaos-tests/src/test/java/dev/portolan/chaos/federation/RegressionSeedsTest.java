@@ -18,6 +18,7 @@ final class RegressionSeedsTest {
         "2987, a copy that was stopped after a restore starts again",
         "4086, a Restore that a backup has caught halfway ends",
         "4262, a revision of an unnoticed rollback bars no update",
+        "5071, protection that ends after a rollback can start again",
     })
     void keepsTheInvariants(long seed, String expectation, @TempDir Path directory) {
         assertThat(Story.random(seed, directory).violation()).as(expectation).isEmpty();

@@ -29,6 +29,10 @@ public final class ReleaseCheck {
     public static Optional<String> reasonToWait(
             ApplicationView view, Set<ClusterName> runningOn, boolean workloadExists) {
         for (GroupView group : view.groups()) {
+            if (isBehindMembers(group)) {
+                return Optional.of(
+                        "the control cluster has yet to learn the last primary from the members");
+            }
             Optional<ClusterName> primary =
                     group.grant().map(Grant::primary).filter(view.members()::containsKey);
             if (primary.isEmpty()) {
@@ -69,6 +73,16 @@ public final class ReleaseCheck {
                         surplus.primaryStatus()
                                 .filter(primary -> primary.host().writer().equals(grant.epoch()))
                                 .isEmpty())
+                .isPresent();
+    }
+
+    private static boolean isBehindMembers(GroupView group) {
+        return group.grant()
+                .filter(Grant::isRestored)
+                .filter(grant ->
+                        group.volumeGroups().values().stream()
+                                .anyMatch(
+                                        found -> found.spec().epoch().compareTo(grant.epoch()) > 0))
                 .isPresent();
     }
 
