@@ -153,6 +153,7 @@ final class Operator {
                                     || intent.protectionEnds() > 0)
                     .filter(application ->
                             change.action() != ControlState.Action.LeaveAlone
+                                    && change.action() != ControlState.Action.Retain
                                     && change.object()
                                             .equals(Manifests.workload(application).toString()))
                     .forEach(application -> intent.allow(application, Consent.STOP));

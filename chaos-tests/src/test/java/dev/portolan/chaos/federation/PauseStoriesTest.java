@@ -560,6 +560,29 @@ final class PauseStoriesTest {
         assertThat(protection().reason()).contains("neither it nor beta has answered");
     }
 
+    @Test
+    void thePreviewShowsTheEndOfADeletionThatBeginsWithAStop() {
+        federation.play(
+                new Apply("web"),
+                WATCH,
+                new BackUp(),
+                new Apply("queue"),
+                WATCH,
+                new Restore(0),
+                new Resume(),
+                WATCH,
+                new Act.Pause(),
+                new Act.DeleteStrays("alpha", false));
+        federation.operator.request("preview", true);
+        federation.play(new Wait(5));
+
+        String queue = Manifests.workload("queue").toString();
+        assertThat(control().status().preview().orElseThrow().changes())
+                .containsExactly(
+                        new ControlState.Change(ControlState.Action.Delete, queue, alpha.name),
+                        new ControlState.Change(ControlState.Action.LeaveAlone, queue, beta.name));
+    }
+
     private void exportAndBackUp() {
         for (VirtualMember member : federation.members) {
             federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));

@@ -28,14 +28,12 @@ record ControlStateClient(ControlClient control) {
         return control.find(PATH).map(ControlState::read).orElse(ControlState.INITIAL);
     }
 
-    /** Describes a pause; empty if there is none, or the user may not know. */
-    Optional<String> describePause() {
+    /** Returns the state, or that of a running control cluster if the user may not know it. */
+    ControlState readIfAllowed() {
         ControlClient.Answer answer = control.send("GET", PATH, "", "");
         return answer.status() == 403 || answer.status() == 404
-                ? Optional.empty()
-                : ControlState.read(ControlClient.require(answer, "GET " + PATH).body())
-                        .cause()
-                        .map(cause -> cause.describe() + "; see `portolan resume --dry-run`");
+                ? ControlState.INITIAL
+                : ControlState.read(ControlClient.require(answer, "GET " + PATH).body());
     }
 
     void request(Map<String, Object> spec) {

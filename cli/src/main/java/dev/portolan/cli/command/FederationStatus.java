@@ -1,5 +1,7 @@
 package dev.portolan.cli.command;
 
+import com.google.common.collect.Streams;
+
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberAlert;
@@ -71,12 +73,7 @@ record FederationStatus(
         List<String> unhealthy =
                 placements.stream()
                         .flatMap(placement ->
-                                failedConditions(
-                                                (placement.namespace().isNone()
-                                                                ? ""
-                                                                : placement.namespace() + "/")
-                                                        + placement.name(),
-                                                conditionsToShow(placement))
+                                failedConditions(nameOf(placement), conditionsToShow(placement))
                                         .limit(1))
                         .toList();
 
@@ -86,17 +83,39 @@ record FederationStatus(
                 placements.size(),
                 placements.size() - unhealthy.size(),
                 importedServices,
-                Stream.concat(
+                Streams.concat(
                                 members.stream().flatMap(FederationStatus::problems),
-                                unhealthy.stream())
+                                unhealthy.stream(),
+                                placements.stream().flatMap(FederationStatus::hiddenProblems))
                         .toList());
     }
 
-    /** A hold explains the other failed conditions of its Placement. */
+    private static String nameOf(Placement placement) {
+        return (placement.namespace().isNone() ? "" : placement.namespace() + "/")
+                + placement.name();
+    }
+
+    /**
+     * Returns what a member reports although all pods are ready, such as a claim that is being
+     * deleted.
+     */
+    private static Stream<String> hiddenProblems(Placement placement) {
+        return placement.status().clusters().stream()
+                .filter(_ -> placement.status().conditions().stream().allMatch(Condition::isTrue))
+                .filter(status ->
+                        !status.message().isEmpty()
+                                && placement.members().contains(status.cluster()))
+                .map(status ->
+                        "%s: in %s: %s"
+                                .formatted(nameOf(placement), status.cluster(), status.message()))
+                .limit(1);
+    }
+
+    /** A hold, or the lack of a policy, explains the other failed conditions of a Placement. */
     private static List<Condition> conditionsToShow(Placement placement) {
         return placement.status().conditions().stream()
                 .filter(condition ->
-                        placement.status().hold().isEmpty()
+                        (placement.status().hold().isEmpty() && !placement.lostItsPolicy())
                                 || condition.type().equals(Placement.SCHEDULED))
                 .toList();
     }

@@ -7,6 +7,7 @@ import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.join.MemberRegistry;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
@@ -40,8 +41,12 @@ public final class StatusCommand implements Callable<Integer> {
                     FederationStatus.of(
                             controlNodes(config)
                                     + new ControlStateClient(control)
-                                            .describePause()
-                                            .map("; "::concat)
+                                            .readIfAllowed()
+                                            .cause()
+                                            .map(ControlState.Cause::describe)
+                                            .map(
+                                                    " Note: %s; see `portolan resume --dry-run`."
+                                                            ::formatted)
                                             .orElse(""),
                             members,
                             placements,

@@ -68,6 +68,11 @@ public final class StraysCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (ControlClient control = server.connect()) {
+            if (new ControlStateClient(control).readIfAllowed().isStale()) {
+                throw new ClientException(
+                        "the list of strays is outdated until you resume; `portolan resume"
+                            + " --dry-run` shows them as LeaveAlone");
+            }
             List<Stray> strays = select(new MemberRegistry(control));
             if (strays.isEmpty() || !delete) {
                 output.print(

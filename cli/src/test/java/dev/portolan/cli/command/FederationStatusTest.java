@@ -41,6 +41,38 @@ class FederationStatusTest {
         assertThat(status.members().getFirst().cells()).contains("1/1");
     }
 
+    @Test
+    void showsAMembersProblemAlthoughAllPodsAreReady() {
+        FederationStatus status =
+                statusWith(
+                        """
+                        metadata: {name: db-deployment, namespace: shop}
+                        spec:
+                          workload: {apiVersion: apps/v1, kind: Deployment, name: db}
+                          clusters: [{cluster: alpha, replicas: 1}]
+                        status: {clusters: [{cluster: alpha, ready: 1, message: the claim has been deleted}]}
+                        """);
+
+        assertThat(status.problems())
+                .contains("shop/db-deployment: in alpha: the claim has been deleted");
+    }
+
+    @Test
+    void unreadyPodsDoNotHideTheLackOfAPolicy() {
+        FederationStatus status =
+                statusWith(
+                        """
+                        metadata: {name: db-deployment, namespace: shop}
+                        spec: {workload: {apiVersion: apps/v1, kind: Deployment, name: db}, policy: "PlacementPolicy shop/all#0"}
+                        status:
+                          conditions:
+                          - {type: Healthy, status: "False", message: none is ready}
+                          - {type: Scheduled, status: "False", reason: NotSelected, message: no policy}
+                        """);
+
+        assertThat(status.problems()).contains("shop/db-deployment: Scheduled=False: no policy");
+    }
+
     private static FederationStatus statusWith(String placement) {
         return FederationStatus.of(
                 "",

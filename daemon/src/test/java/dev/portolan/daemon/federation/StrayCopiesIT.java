@@ -138,6 +138,7 @@ class StrayCopiesIT {
                                 .exitCode())
                 .isZero();
         node = ConfiguredNode.startWithOwnToken(settings, vertx, lifecycle);
+        assertThat(node.runAsAdmin("strays").output()).contains("outdated until you resume");
         portolan("resume");
         eventually(() ->
                 assertThat(portolan("strays").lines())

@@ -140,10 +140,12 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
     /** The kinds of change, the most disruptive first. */
     public enum Action {
         Delete,
+        Stop,
         RollBack,
         Update,
         Create,
-        LeaveAlone
+        LeaveAlone,
+        Retain
     }
 
     /**

@@ -15,9 +15,12 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ApplyContext;
 import dev.portolan.propagation.apply.ApplyStateMachine;
+import dev.portolan.propagation.apply.ClaimRetention;
 import dev.portolan.propagation.apply.ContentPins;
+import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
+import dev.portolan.propagation.apply.DependencyHold;
 import dev.portolan.propagation.apply.PropagationControls;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -32,8 +35,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans every copy as if the pause had ended, and writes nothing. It shows the first step of each,
- * such as the start of a move.
+ * Plans every copy as if the pause had ended, and writes nothing. A removal that takes several
+ * steps is shown by its end.
  */
 final class ResumePreview {
     /** Bounds each list in the status. */
@@ -93,8 +96,14 @@ final class ResumePreview {
         if (copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
             return Optional.empty();
         }
-        if (plan.deletes()) {
+        if (plan.deletes() || plan.holds().contains(DependencyHold.DRAINING)) {
             return Optional.of(Action.Delete);
+        }
+        if (plan.apply().map(CopyPlan.Apply::body).filter(ClaimRetention::isStopped).isPresent()) {
+            return Optional.of(
+                    context.desiredState().templates().apply(key).isPresent()
+                            ? Action.Stop
+                            : Action.Delete);
         }
         if (plan.writes()) {
             return Optional.of(
@@ -103,7 +112,8 @@ final class ResumePreview {
                             ? Action.RollBack
                             : Action.Update);
         }
-        return Optional.of(Action.LeaveAlone)
+        boolean isStray = plan.finding().filter(ControlFinding::isStray).isPresent();
+        return Optional.of(isStray ? Action.LeaveAlone : Action.Retain)
                 .filter(_ ->
                         !ManagedMetadata.isShared(key)
                                 && !context.desiredState().isPrerequisite(key, context.member())

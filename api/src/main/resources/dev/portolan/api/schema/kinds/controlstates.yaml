@@ -69,7 +69,7 @@ spec:
                         type: object
                         required: [action, member]
                         properties:
-                          action: {type: string, enum: [Delete, RollBack, Update, Create, LeaveAlone], description: The effect.}
+                          action: {type: string, enum: [Delete, Stop, RollBack, Update, Create, LeaveAlone, Retain], description: The effect.}
                           object: {type: string, description: "The resource, namespace and name."}
                           member: {type: string, description: The member cluster.}
                     omitted: {type: integer, format: int32, description: The number of changes that are not listed.}
