@@ -178,6 +178,7 @@ public final class ManagedMetadata {
     public static boolean isWrittenFrom(Document copy, Document manifest) {
         String uid = manifest.text("metadata", "annotations", TEMPLATE_UID);
         return contentDigest(copy).equals(contentDigest(manifest))
+                && UpdateLimits.recordedOn(copy).equals(UpdateLimits.recordedOn(manifest))
                 && (uid.isEmpty()
                         || uid.equals(copy.text("metadata", "annotations", TEMPLATE_UID)));
     }
@@ -246,6 +247,7 @@ public final class ManagedMetadata {
     /** Adds the removal of all this metadata to a JSON merge patch, which releases the object. */
     public static void putRemoval(Document copy, ObjectNode patch) {
         WholeBudget.putRestoration(copy, patch);
+        UpdateLimits.putRestoration(copy, patch);
         patch.withObject("/metadata/labels").putNull(FEDERATION);
         List.of(
                         CONTENT_DIGEST,

@@ -71,7 +71,7 @@ public final class StraysCommand implements Callable<Integer> {
             if (new ControlStateClient(control).readIfAllowed().isStale()) {
                 throw new ClientException(
                         "the list of strays is outdated until you resume; `portolan resume"
-                            + " --dry-run` shows them as LeaveAlone");
+                                + " --dry-run` shows them as LeaveAlone");
             }
             List<Stray> strays = select(new MemberRegistry(control));
             if (strays.isEmpty() || !delete) {

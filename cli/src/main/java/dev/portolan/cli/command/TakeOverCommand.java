@@ -48,7 +48,7 @@ public final class TakeOverCommand implements Callable<Integer> {
                     (object, reason) -> text.append("  %s: %s\n".formatted(object, reason)));
             text.append(
                     "To see what is left, run `portolan strays`, or after a restore `portolan"
-                        + " resume --dry-run`.\n");
+                            + " resume --dry-run`.\n");
             output.print(Map.of("notTakenOver", refusals), text.toString());
             return refusals.isEmpty() ? 0 : 1;
         }

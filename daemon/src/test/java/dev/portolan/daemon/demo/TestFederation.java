@@ -111,7 +111,10 @@ public final class TestFederation implements AutoCloseable {
                             SimulatedFleet.start(plan, files.members(), vertx, clock, random));
 
             List<String> serverNames = List.of(plan.controlAddress());
-            ClusterName nearestMember = plan.members().isEmpty() ? new ClusterName("none") : plan.members().getFirst().name();
+            ClusterName nearestMember =
+                    plan.members().isEmpty()
+                            ? new ClusterName("none")
+                            : plan.members().getFirst().name();
             nodes =
                     new DemoNodes(
                                     new DemoEngine(Engine.EMBEDDED, Optional.empty()),

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param replicaCounts the replica counts of each workload in all Ready members
  * @param adoption the objects that may be taken over
  * @param controls the controls that every write must pass
+ * @param updates reads the state of a workload's rolling update in each member
  */
 @RecordBuilder
 public record ApplyContext(
@@ -37,7 +39,8 @@ public record ApplyContext(
         Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts,
         MemberFacts facts,
         AdoptionScope adoption,
-        PropagationControls controls)
+        PropagationControls controls,
+        Function<ResourceKey, Map<ClusterName, UpdateProgress>> updates)
         implements ApplyContextBuilder.With {
     public ApplyContext {
         derivedObjects = PersistentMap.copyOf(derivedObjects);

@@ -2,6 +2,7 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
@@ -307,7 +308,7 @@ final class ApplyPlanner {
                     CopyDifference.of(
                             onlyAdoptsPods
                                     ? ClaimRetention.stoppedManifest(manifest, federation)
-                                    : manifest,
+                                    : withUpdateLimits(numbered, manifest),
                             input);
             return difference
                     .write()
@@ -321,6 +322,35 @@ final class ApplyPlanner {
                             CopyProblem.Reason.OverrideFailed);
             return keepLastCopy(desired, replicas, wait).holding(DependencyHold.OVERRIDE_FAILS);
         }
+    }
+
+    private Document withUpdateLimits(DesiredObject desired, Document manifest) {
+        DesiredObject whole = context.desiredState().byKey().get(key);
+        if (whole == null
+                || !whole.updatesAsAWhole()
+                || live.isEmpty()
+                || !isUpdating(desired, manifest, live.get())) {
+            return manifest;
+        }
+        return new RollingUpdateRule(
+                        whole, context.member(), replicaCounts(), context.updates().apply(key))
+                .limit(manifest, live.get());
+    }
+
+    /**
+     * Only the member can tell whether new content changes the pods, so any counts as an update.
+     */
+    private boolean isUpdating(DesiredObject desired, Document manifest, Document copy) {
+        if (!isMadeFrom(desired, copy)) {
+            return true;
+        }
+        if (!UpdateLimits.recordedOn(copy).isEmpty()) {
+            return RollingUpdate.mayHaveOldPods(key.type(), copy);
+        }
+        // Writing limits would undo an edit in the member that is only to be reported.
+        return RollingUpdate.hasOldPods(key.type(), copy)
+                && !(context.reportsDrift(key)
+                        && CopyDifference.of(manifest, input).finding().isPresent());
     }
 
     /** Returns the plan for a manifest that the member must not get; empty if it may. */

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.placement.CopyProblem;
@@ -223,6 +224,8 @@ public final class ApplyStateMachine {
         boolean sameContent =
                 cached.map(ManagedMetadata::contentDigest)
                                 .equals(write.live().map(ManagedMetadata::contentDigest))
+                        && cached.map(UpdateLimits::recordedOn)
+                                .equals(write.live().map(UpdateLimits::recordedOn))
                         && cached.map(Document::uid).equals(write.live().map(Document::uid));
         // The status of an import is a second write, which the watch shows later.
         boolean sameStatus =

@@ -33,7 +33,7 @@ public record ContentPins(Map<ClusterName, Pin> byMember, Pin others) {
         return new ContentPins(Map.of(), pin);
     }
 
-    Pin of(ClusterName member) {
+    public Pin of(ClusterName member) {
         return byMember.getOrDefault(member, others);
     }
 

@@ -188,6 +188,11 @@ public record DesiredObject(
                 || interpreter().filter(WorkloadInterpreter::isScalable).isPresent();
     }
 
+    /** Returns true if the {@link RollingUpdateRule} limits the updates of the copies. */
+    public boolean updatesAsAWhole() {
+        return limits.isDivided() && !isProtected && RollingUpdate.appliesTo(key().type());
+    }
+
     /** Returns true for a workload whose changes reach its members in waves. */
     public boolean isStagedWorkload() {
         return isWorkload() && !pins.equals(ContentPins.NONE);

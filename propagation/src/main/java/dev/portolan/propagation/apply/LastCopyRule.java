@@ -2,6 +2,7 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
@@ -37,6 +38,13 @@ final class LastCopyRule {
                         .map(copy::withCustom)
                         .orElse(copy)
                         .render(new StorageClassMap(Map.of()), gateImage, replicas, federation);
+        String limits = UpdateLimits.recordedOn(live);
+        if (!limits.isEmpty()) {
+            body =
+                    body.edit(root ->
+                            root.withObject("/metadata/annotations")
+                                    .put(UpdateLimits.ANNOTATION, limits));
+        }
         var apply =
                 new CopyPlan.Apply(
                         desired.key(),

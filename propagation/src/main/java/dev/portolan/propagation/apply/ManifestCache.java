@@ -1,6 +1,7 @@
 package dev.portolan.propagation.apply;
 
 import dev.portolan.members.FederationUid;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.policy.Overrides;
@@ -49,6 +50,16 @@ public final class ManifestCache {
      */
     public Document render(DesiredObject desired, MemberCluster member, int replicas) {
         return renderAndMeasure(desired, member, replicas).body();
+    }
+
+    /**
+     * Returns true if a member's copy was made from an object, at whatever replica count.
+     *
+     * @throws OverrideFailure if a rule fails
+     */
+    public boolean isSourceOf(Document copy, DesiredObject desired, MemberCluster member) {
+        Document wanted = render(desired, member, ManagedMetadata.share(copy).orElse(0));
+        return ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(wanted));
     }
 
     Rendered renderAndMeasure(DesiredObject desired, MemberCluster member, int replicas) {

@@ -9,6 +9,7 @@ import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverrideResult;
+import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -28,12 +29,15 @@ import java.util.stream.Collectors;
  * @param reserved the requests that are reserved for one pod in each member; empty without a
  *     PlacementQuota
  * @param templateReplicas see {@link Placement.Spec#templateReplicas}
+ * @param isDivided whether the members share the replicas, and so the limits of a rolling update
  */
 public record PodLimits(
         boolean mayLeaveVolumes,
         Optional<Map<ClusterName, ResourceVector>> reserved,
-        Optional<Integer> templateReplicas) {
-    static final PodLimits DEFAULT = new PodLimits(false, Optional.empty(), Optional.empty());
+        Optional<Integer> templateReplicas,
+        boolean isDivided) {
+    static final PodLimits DEFAULT =
+            new PodLimits(false, Optional.empty(), Optional.empty(), false);
 
     static final String UNRESERVED =
             "waits until the PlacementQuota and the member have room for its larger requests";
@@ -55,7 +59,12 @@ public record PodLimits(
                                                         ClusterReplicas::cluster,
                                                         placement::requestOf,
                                                         ResourceVector::max))),
-                placement.templateReplicas());
+                placement.templateReplicas(),
+                policy.filter(found ->
+                                found.content()
+                                        .text("spec", "replicas", "mode")
+                                        .equals(ReplicaRule.Mode.Divide.name()))
+                        .isPresent());
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.members.WholeBudget;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.policy.PropagationAnnotations;
@@ -80,6 +81,7 @@ public final class TemplateSanitizer {
                                 ManagedMetadata.KEEP_FOR,
                                 ManagedMetadata.SHARE,
                                 WholeBudget.ANNOTATION,
+                                UpdateLimits.ANNOTATION,
                                 ManagedMetadata.CREATED_BY,
                                 ManagedMetadata.MUTATED));
             }

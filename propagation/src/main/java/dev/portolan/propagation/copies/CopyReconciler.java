@@ -46,6 +46,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     private final CopyAdmission admission;
     private final Function<Consumer<ClusterName>, Subscription> connections;
     private final CopyEvents events;
+    private final UpdateTurns turns;
     private final Map<ClusterName, Member> members = new ConcurrentHashMap<>();
 
     /** The snapshot that all members have been given. Guarded by this. */
@@ -67,6 +68,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
         this.admission = admission;
         this.connections = connections;
         events = new CopyEvents(leader);
+        turns = new UpdateTurns(leader);
     }
 
     @Override
@@ -140,6 +142,17 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 }
             }
         }
+        turns.onViewChanged(change, snapshot)
+                .forEach(workload -> onUpdateProgress(new CopyKey(name, workload)));
+    }
+
+    private void onUpdateProgress(CopyKey copy) {
+        for (ClusterName name : leader.views().holdersOf(copy.object())) {
+            Member other = members.get(name);
+            if (other != null && !name.equals(copy.member())) {
+                other.copies().onUpdateProgress(copy.object());
+            }
+        }
     }
 
     @Override
@@ -156,7 +169,8 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     private ReconcileResult reconcile(CopyKey key, Member member, MemberCopies.Attempt attempt) {
         List<ClusterName> unobserved =
                 FormerMembers.unobserved(key.object(), attempt.snapshot(), leader.views()::view);
-        ApplyContext context = contextOf(attempt).assumingCopiesIn(unobserved, key.object());
+        UpdateTurns.Turn turn = turns.begin(key.member(), attempt.snapshot());
+        ApplyContext context = contextOf(attempt, turn).assumingCopiesIn(unobserved, key.object());
         ApplyStateMachine stateMachine = member.stateMachine();
         CopyState state;
         try {
@@ -172,6 +186,10 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 if (!member.copies().tryWrite(attempt, step.plan().deletes())) {
                     return ReconcileResult.DONE;
                 }
+                if (!step.plan().apply().map(turn::tryTake).orElse(true)) {
+                    finish(key, member, attempt, attempt.state());
+                    return ReconcileResult.RETRY;
+                }
                 member.reductions().record(key.object(), step.plan(), attempt.view());
                 ApplyStateMachine.Result result =
                         step.plan().action() instanceof CopyPlan.Delete delete
@@ -186,6 +204,12 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 }
                 events.onWritten(key, result);
                 state = stateMachine.record(state, result, leader.clock().instant());
+            } else if (attempt.state().failure().isPresent()
+                    && state.failure().isEmpty()
+                    && turns.forget(key)) {
+                // A failed write may have arrived, so it keeps its allowance for as long as it is
+                // due.
+                onUpdateProgress(key);
             }
         } catch (RuntimeException e) {
             finish(key, member, attempt, attempt.state());
@@ -224,16 +248,18 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
             return false;
         }
         ApplyStateMachine planner = member.stateMachine();
+        UpdateTurns.Turn turn = turns.begin(copy.member(), latest);
         Instant now = leader.clock().instant();
         return member.copies()
                 .inspect(key, latest, leader.views().view(copy.member()))
                 .map(input ->
-                        planner.plan(key, input.state(), contextOf(input), input.holds(), now))
+                        planner.plan(
+                                key, input.state(), contextOf(input, turn), input.holds(), now))
                 .filter(step -> step.plan().writes())
                 .isPresent();
     }
 
-    private ApplyContext contextOf(MemberCopies.Attempt attempt) {
+    private ApplyContext contextOf(MemberCopies.Attempt attempt, UpdateTurns.Turn turn) {
         MemberView view = attempt.view();
         FederationSnapshot.Member member =
                 attempt.snapshot().members().find(view.member()).orElseThrow();
@@ -245,7 +271,8 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 replicaCountsFor(attempt.key()),
                 view.facts(),
                 member.adoption(),
-                attempt.snapshot().controls());
+                attempt.snapshot().controls(),
+                turn::progressOf);
     }
 
     private Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCountsFor(

@@ -24,6 +24,7 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
+import dev.portolan.propagation.observe.WorkloadReport;
 import dev.portolan.propagation.pause.PauseGate;
 
 import java.util.Comparator;
@@ -96,6 +97,14 @@ final class MemberCopies {
     synchronized void onReplicasChanged(
             ResourceKey workload, Map<ClusterName, MemberReplicaCounts> counts) {
         if (isWritable() && AffectedCopies.isMoving(workload, snapshot, view, counts)) {
+            order.onChanged(Set.of(workload));
+        }
+    }
+
+    /** Follows a rolling update in another member. Only a copy with old pods depends on it. */
+    synchronized void onUpdateProgress(ResourceKey workload) {
+        WorkloadReport report = view.workloads().get(workload);
+        if (isWritable() && report != null && report.replicas() > report.updated()) {
             order.onChanged(Set.of(workload));
         }
     }

@@ -90,6 +90,21 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
                 : new ContainerTrouble(0, of(copy, failing, snapshot).failure(), List.of());
     }
 
+    /** Counts the pods of earlier templates that are not ready. */
+    static int countUnreadyOldPods(Document copy, List<Document> pods, MemberSnapshot snapshot) {
+        // A paused Deployment keeps the revision of its last ReplicaSet.
+        boolean areAllOld =
+                copy.at("status", "updatedReplicas").asInt() == 0
+                        && copy.at("spec", "paused").asBoolean();
+        return (int)
+                pods.stream()
+                        .filter(pod ->
+                                !InventoryCollector.isReady(pod)
+                                        && !ObjectFields.isTerminating(pod))
+                        .filter(pod -> areAllOld || !isCurrent(pod, copy, snapshot))
+                        .count();
+    }
+
     private static boolean isCurrent(Document pod, Document copy, MemberSnapshot snapshot) {
         JsonNode owner = pod.at("metadata", "ownerReferences").path(0);
         return switch (owner.path("kind").asText()) {

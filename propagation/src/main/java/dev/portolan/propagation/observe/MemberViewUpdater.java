@@ -27,6 +27,7 @@ import dev.portolan.propagation.apply.ClaimRetention;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.DesiredState;
 import dev.portolan.propagation.apply.MemberFacts;
+import dev.portolan.propagation.apply.RollingUpdate;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -362,7 +363,12 @@ final class MemberViewUpdater {
                         readyLimit.applyAsInt(owned),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
-                                : ContainerTrouble.failureOf(live, owned, input.snapshot()));
+                                : ContainerTrouble.failureOf(live, owned, input.snapshot()))
+                .withUnreadyOld(
+                        RollingUpdate.appliesTo(key.type()) && report.replicas() > report.updated()
+                                ? ContainerTrouble.countUnreadyOldPods(
+                                        live, owned, input.snapshot())
+                                : 0);
     }
 
     private void updateService(ServiceRef service) {

@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param interpreterError the reason why the ready replicas of a custom workload are unknown, or
  *     empty
  * @param containers the trouble in the pods of a staged workload; only its failure for any other
+ * @param unreadyOld the pods of earlier templates that are not ready, during a rolling update
  */
 @RecordBuilder
 public record WorkloadReport(
@@ -52,7 +53,8 @@ public record WorkloadReport(
         int confirmedReady,
         boolean runsPods,
         String interpreterError,
-        ContainerTrouble containers)
+        ContainerTrouble containers,
+        int unreadyOld)
         implements WorkloadReportBuilder.With {
     /**
      * A refusal to create pods, for example by a quota.
@@ -97,7 +99,8 @@ public record WorkloadReport(
                 0,
                 true,
                 "",
-                ContainerTrouble.NONE);
+                ContainerTrouble.NONE,
+                0);
     }
 
     static WorkloadReport of(
@@ -127,7 +130,8 @@ public record WorkloadReport(
                 counts.ready(),
                 DesiredObject.isWorkload(key.type()),
                 "",
-                ContainerTrouble.NONE);
+                ContainerTrouble.NONE,
+                0);
     }
 
     /**

@@ -67,7 +67,8 @@ final class ResumePreview {
                             leader.views().replicaCounts(),
                             view.facts(),
                             member.adoption(),
-                            controls);
+                            controls,
+                            _ -> Map.of());
             var planner =
                     new ApplyStateMachine(
                             leader.federation(), leader.options(), CopyAdmission.NONE);

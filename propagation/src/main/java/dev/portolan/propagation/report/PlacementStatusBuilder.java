@@ -1,5 +1,6 @@
 package dev.portolan.propagation.report;
 
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.CopyProblem;
@@ -218,10 +219,16 @@ final class PlacementStatusBuilder {
         List<String> problems = new ArrayList<>();
         // A finished rollout is told without parsing the copy.
         if (report.replicas() > report.updated()
-                && report.replicas() - report.updated() > StatefulSetOrdinals.partition(copy)
+                && report.replicas() - report.updated()
+                        > StatefulSetOrdinals.partition(UpdateLimits.lift(copy))
                 && RolloutHistory.WORKLOAD_TYPES.contains(workload.type())
-                && !copy.text("spec", "updateStrategy", "type").equals("OnDelete")) {
-            problems.add("the rollout has not finished");
+                && !UpdateLimits.lift(copy)
+                        .text("spec", "updateStrategy", "type")
+                        .equals("OnDelete")) {
+            problems.add(
+                    UpdateLimits.holdsBack(copy)
+                            ? "the rollout waits for replicas in other members"
+                            : "the rollout has not finished");
         }
         if (workload.type().equals(ResourceType.DAEMON_SETS) && report.ready() < report.desired()) {
             problems.add(

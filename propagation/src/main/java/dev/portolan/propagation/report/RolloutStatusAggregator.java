@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
@@ -102,7 +103,8 @@ final class RolloutStatusAggregator {
 
     private static boolean isUpdatedToPartition(Document copy) {
         return copy.at("status", "updatedReplicas").asInt()
-                >= copy.at("spec", "replicas").asInt(1) - StatefulSetOrdinals.partition(copy);
+                >= copy.at("spec", "replicas").asInt(1)
+                        - StatefulSetOrdinals.partition(UpdateLimits.lift(copy));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.portolan.propagation.rollout;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.CopyProblem;
@@ -98,11 +99,7 @@ final class CopyInspector {
      */
     boolean isApplied(DesiredObject object, MemberCluster member, MemberView view) {
         Document copy = view.managedObjects().get(object.key());
-        if (copy == null) {
-            return false;
-        }
-        Document wanted = manifests.render(object, member, ManagedMetadata.share(copy).orElse(0));
-        return ManagedMetadata.contentDigest(copy).equals(ManagedMetadata.contentDigest(wanted));
+        return copy != null && manifests.isSourceOf(copy, object, member);
     }
 
     /**
@@ -111,7 +108,8 @@ final class CopyInspector {
      */
     boolean isContained(DesiredObject object, MemberCluster member, Document copy) {
         return DriftDetector.isContainedIn(
-                manifests.render(object, member, ManagedMetadata.share(copy).orElse(0)), copy);
+                manifests.render(object, member, ManagedMetadata.share(copy).orElse(0)),
+                UpdateLimits.lift(copy));
     }
 
     /** Returns the member's manifest at its share; empty if an override fails. */
@@ -238,6 +236,10 @@ final class CopyInspector {
             if (report.desired() == 0 && report.replicas() == 0) {
                 // A status leaves out counts of zero, so a gate that reads one could never pass.
                 return new Finding(Verdict.HEALTHY, "");
+            }
+            if (UpdateLimits.holdsBack(copy) && report.available() >= report.desired()) {
+                return new Finding(
+                        Verdict.BLOCKED, "the rolling update waits for replicas in other members");
             }
             return shortfall(report, copy)
                     .or(() ->

@@ -76,7 +76,8 @@ abstract class ApplyPlannerFixture {
                 new MemberFacts(
                         synced, Map.of(), autoscalers, Map.of(), Map.of(), Set.of(), Set.of()),
                 AdoptionScope.NONE,
-                controls);
+                controls,
+                _ -> Map.of());
     }
 
     ApplyPlan plan() {

@@ -221,7 +221,8 @@ class ApplyStateMachineTest {
                         Map.of(),
                         facts,
                         AdoptionScope.NONE,
-                        PropagationControls.NONE);
+                        PropagationControls.NONE,
+                        _ -> Map.of());
 
         assertThat(reconcile(key, staleContext, 100)).isEmpty();
         assertThat(reconcile(key, staleContext, 5_000)).isPresent();
@@ -284,7 +285,8 @@ class ApplyStateMachineTest {
                 Map.of(),
                 facts,
                 AdoptionScope.NONE,
-                PropagationControls.NONE);
+                PropagationControls.NONE,
+                _ -> Map.of());
     }
 
     private void failApply(String message, long millis) {

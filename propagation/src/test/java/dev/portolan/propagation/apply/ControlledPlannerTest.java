@@ -492,7 +492,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                         Set.of(),
                         Set.of()),
                 AdoptionScope.NONE,
-                snapshot.controls());
+                snapshot.controls(),
+                _ -> Map.of());
     }
 
     /** Carries out the plan, after which nothing may be left to write. */

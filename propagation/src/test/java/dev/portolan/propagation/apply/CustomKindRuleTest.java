@@ -170,7 +170,8 @@ class CustomKindRuleTest {
                         Set.of(),
                         Set.of()),
                 AdoptionScope.NONE,
-                PropagationControls.NONE);
+                PropagationControls.NONE,
+                _ -> Map.of());
     }
 
     private static Placement placement(int share, int podsPerReplica) {

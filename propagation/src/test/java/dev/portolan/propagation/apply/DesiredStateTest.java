@@ -92,7 +92,7 @@ class DesiredStateTest {
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true"})
     void aCustomWorkloadThatGrewWaitsForTheScheduler(int size, boolean waits) {
-        var decidedOnTwo = new PodLimits(false, Optional.empty(), Optional.of(2));
+        var decidedOnTwo = new PodLimits(false, Optional.empty(), Optional.of(2), false);
 
         assertThat(PodLimits.awaitsScaleUp(customWorkload(size).withLimits(decidedOnTwo)))
                 .isEqualTo(waits);

@@ -252,7 +252,8 @@ final class ModelFederation implements CopyWriter {
                 leader.views().replicaCounts(),
                 view.facts(),
                 member.adoption(),
-                snapshot().controls());
+                snapshot().controls(),
+                _ -> Map.of());
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class TestMemberViews {
                         replicas,
                         true,
                         "",
-                        ContainerTrouble.NONE);
+                        ContainerTrouble.NONE,
+                        0);
         return observed(member, Map.of(workload, report), Map.of());
     }
 

@@ -72,7 +72,11 @@ final class FleetCapacity {
             if (shapes.isEmpty() && !nodes.get(c).pools().isEmpty()) {
                 withoutEligibleNodes.add(c);
             }
-            shapes.forEach(shape -> extended.addAll(shape.free().extended().keySet()));
+            // A resource that is all in use is still available to its users, and to a preemptor.
+            for (NodeShape shape : shapes) {
+                extended.addAll(shape.allocatable().extended().keySet());
+                extended.addAll(shape.free().extended().keySet());
+            }
             firstShape[c + 1] = firstShape[c] + shapes.size();
         }
         resources = Stream.concat(STANDARD_RESOURCES.stream(), extended.stream()).toList();

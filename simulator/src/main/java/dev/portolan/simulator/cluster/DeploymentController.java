@@ -41,20 +41,41 @@ final class DeploymentController implements SimulatedController {
                 replicaSets.stream()
                         .filter(replicaSet -> hash.equals(templateHash(replicaSet)))
                         .findFirst();
-        boolean paused = deployment.content().at("spec", "paused").asBoolean();
-        if (newest.isEmpty() && !paused) {
+        if (deployment.content().at("spec", "paused").asBoolean()) {
+            scaleWhilePaused(deployment, replicaSets, pass);
+        } else if (newest.isEmpty()) {
             int initialSize =
                     usesRecreateStrategy(deployment) && totalReplicas(old) > 0
                             ? 0
                             : initialReplicas(deployment, old);
             createReplicaSet(deployment, hash, initialSize, replicaSets, pass);
-        } else if (newest.isPresent()) {
+        } else {
             RolloutSizes rollout = RolloutSizes.of(deployment, newest.get(), old);
             scale(newest.get(), rollout.newest(), pass);
             rollout.old().forEach((replicaSet, size) -> scale(replicaSet, size, pass));
         }
         pruneHistory(deployment, old, pass);
         updateStatus(deployment, newest, replicaSets, pass);
+    }
+
+    /**
+     * Gives a change of the replicas to the largest ReplicaSet. Kubernetes divides it in
+     * proportion.
+     */
+    private static void scaleWhilePaused(
+            StoredObject deployment, List<StoredObject> replicaSets, ControllerPass pass) {
+        int missing =
+                WorkloadCounts.desiredReplicas(deployment)
+                        - replicaSets.stream().mapToInt(WorkloadCounts::desiredReplicas).sum();
+        replicaSets.stream()
+                .max(
+                        Comparator.comparingInt(WorkloadCounts::desiredReplicas)
+                                .thenComparing(StoredObject::created))
+                .ifPresent(largest ->
+                        scale(
+                                largest,
+                                Math.max(0, WorkloadCounts.desiredReplicas(largest) + missing),
+                                pass));
     }
 
     private static int initialReplicas(StoredObject deployment, List<StoredObject> old) {
