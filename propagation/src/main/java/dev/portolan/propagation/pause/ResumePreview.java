@@ -96,7 +96,8 @@ final class ResumePreview {
         if (copy.has("metadata", "labels", ManagedMetadata.DERIVED)) {
             return Optional.empty();
         }
-        if (plan.deletes() || plan.holds().contains(DependencyHold.DRAINING)) {
+        // A departing copy that is written first may be rolled back, which can endanger data.
+        if (plan.deletes() || (!plan.writes() && plan.holds().contains(DependencyHold.DRAINING))) {
             return Optional.of(Action.Delete);
         }
         if (plan.apply().map(CopyPlan.Apply::body).filter(ClaimRetention::isStopped).isPresent()) {
