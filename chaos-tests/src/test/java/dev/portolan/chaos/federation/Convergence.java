@@ -38,6 +38,7 @@ final class Convergence {
 
     private final VirtualFederation federation;
     private final Operator operator;
+    private boolean hasEndedProtection;
 
     Convergence(VirtualFederation federation) {
         this.federation = federation;
@@ -92,7 +93,10 @@ final class Convergence {
             if (federation.intent.protectionEnds() > 0) {
                 cleanUpFormerProtection();
             }
-            federation.members.forEach(this::deleteClaimLeftBehind);
+            for (VirtualMember member : federation.members) {
+                member.list(ResourceType.VOLUME_CLAIMS)
+                        .forEach(claim -> deleteIfLeftBehind(member, claim.key()));
+            }
             List<String> problems = problems();
             if (!problems.isEmpty() && federation.intent.hasLostState()) {
                 deleteSurplusStrays();
@@ -110,8 +114,22 @@ final class Convergence {
                 federation.leader().control().blockers().stream()
                         .map(ControlState.Blocker::reason)
                         .toList();
-        if (blockers.contains(ControlState.Blocker.Reason.PrimaryUnconfirmed)) {
+        boolean hasNoCopy =
+                operator.get(Manifests.PROTECTED)
+                        .filter(found ->
+                                found.text("status", "reason")
+                                        .contains("no ready member holds another"))
+                        .isPresent();
+        if (blockers.contains(ControlState.Blocker.Reason.PrimaryUnconfirmed)
+                || (hasNoCopy && federation.intent.hasLostState())) {
             operator.delete(Manifests.PROTECTED);
+            hasEndedProtection = true;
+        } else if (hasEndedProtection) {
+            federation.leader().control().blockers().stream()
+                    .filter(blocker ->
+                            blocker.reason() == ControlState.Blocker.Reason.UnknownApplication)
+                    .forEach(
+                            blocker -> federation.play(new Act.Overrule(blocker.member().value())));
         } else if (blockers.contains(ControlState.Blocker.Reason.UnknownApplication)) {
             federation.play(new Act.Apply(Manifests.PROTECTED.name()));
         }
@@ -129,12 +147,7 @@ final class Convergence {
     }
 
     /** Does what the status asks for if a second pod has run elsewhere, without protection. */
-    private void deleteClaimLeftBehind(VirtualMember member) {
-        var claim =
-                new ResourceKey(
-                        ResourceType.VOLUME_CLAIMS,
-                        Manifests.PROTECTED.namespace(),
-                        "data-orders-1");
+    private void deleteIfLeftBehind(VirtualMember member, ResourceKey claim) {
         if (operator.get(Manifests.PROTECTED)
                 .filter(application ->
                         application

@@ -7,9 +7,11 @@ import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.chaos.federation.UserIntent.Consent;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.StrayCopy;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -53,7 +55,7 @@ final class LossChecks {
             new HashMap<>();
 
     /** The number of times that the control cluster had lost state when each copy was created. */
-    private final Map<Map.Entry<ClusterName, ResourceKey>, Integer> lossesBeforeCopy =
+    private final Map<Map.Entry<ClusterName, TemplateRef>, Integer> lossesBeforeCopy =
             new HashMap<>();
 
     private final Set<Map.Entry<ClusterName, ResourceKey>> rehearsedCopies = new HashSet<>();
@@ -150,7 +152,9 @@ final class LossChecks {
                             && Manifests.WORKLOAD_TYPES.contains(stray.key().type())
                             && intent.calmTimeSinceLossOfState().compareTo(STRAY_REPORT_TIME) > 0;
             if (isLate
-                    || (lossesBeforeCopy.getOrDefault(copy, -1) == intent.lossesOfState()
+                    || (lossesBeforeCopy.getOrDefault(
+                                            Map.entry(member.name(), stray.template()), -1)
+                                    == intent.lossesOfState()
                             && !rehearsedCopies.contains(copy))) {
                 throw new Violation(
                         Violation.Invariant.NO_COPY_IS_FORGOTTEN,
@@ -177,8 +181,12 @@ final class LossChecks {
     void check(VirtualMember member, WatchEvent change) {
         ResourceKey key = change.object().key();
         boolean isGone = change.type() == WatchEvent.Type.DELETED;
-        if (change.type() == WatchEvent.Type.ADDED) {
-            lossesBeforeCopy.put(Map.entry(member.name, key), intent.lossesOfState());
+        if (Commands.isManaged(change.object())) {
+            lossesBeforeCopy.put(
+                    copyOf(member, change.object()),
+                    change.previous()
+                            .map(old -> lossesBeforeCopy.getOrDefault(copyOf(member, old), -1))
+                            .orElse(intent.lossesOfState()));
         }
         if (key.type().equals(ResourceType.VOLUME_CLAIMS)
                 && !change.object().content().labels().containsKey(VolumeDrill.LABEL)) {
@@ -202,6 +210,11 @@ final class LossChecks {
                     Violation.Invariant.PODS_RUN,
                     "%s stops in %s without a cause".formatted(key, member.name));
         }
+    }
+
+    private static Map.Entry<ClusterName, TemplateRef> copyOf(
+            VirtualMember member, StoredObject copy) {
+        return Map.entry(member.name, ManagedMetadata.templateOf(copy.key(), copy.content()));
     }
 
     private void observeCopy(VirtualMember member, WatchEvent change) {
@@ -294,9 +307,22 @@ final class LossChecks {
         }
         return operator.get(Manifests.workload(application))
                         .filter(template ->
-                                runningPods(members, application) >= Manifests.replicasOf(template))
+                                runningPods(members, application) + restartingPods(application)
+                                        >= Manifests.replicasOf(template))
                         .isPresent()
                 || intent.takeSurplusPod(application);
+    }
+
+    /** Counts the pods whose restart after a loss of power no control node can have seen. */
+    private long restartingPods(String application) {
+        return members.stream()
+                .filter(VirtualMember::hasJustBooted)
+                .flatMap(member -> member.list(ResourceType.PODS).stream())
+                .filter(pod ->
+                        applicationOf(pod).equals(application)
+                                && !isRunning(pod)
+                                && !ObjectFields.isTerminating(pod.content()))
+                .count();
     }
 
     static long runningPods(List<VirtualMember> members, String application) {

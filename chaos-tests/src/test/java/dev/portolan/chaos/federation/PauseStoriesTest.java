@@ -16,6 +16,7 @@ import dev.portolan.chaos.federation.Act.Resume;
 import dev.portolan.chaos.federation.Act.Wait;
 import dev.portolan.chaos.federation.VirtualMember.Fault;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Blocker;
 import dev.portolan.model.cluster.ControlState.Blocker.Reason;
@@ -581,6 +582,49 @@ final class PauseStoriesTest {
                 .containsExactly(
                         new ControlState.Change(ControlState.Action.Delete, queue, alpha.name),
                         new ControlState.Change(ControlState.Action.LeaveAlone, queue, beta.name));
+    }
+
+    @Test
+    @Tag("long")
+    void aLoneMemberDoesNotProveThatItIsStillThePrimary() {
+        federation.play(
+                new Apply("orders"),
+                WATCH,
+                new Act.Delete(MemberCluster.key(beta.name)),
+                new Act.Delete(MemberCluster.key(new ClusterName("gamma"))),
+                WATCH,
+                WATCH,
+                new BackUp(),
+                new Act.Delete(MemberCluster.key(alpha.name)),
+                new Wait(5),
+                new Apply("beta"),
+                new Wait(90));
+        assertThat(federation.agents.writers()).containsExactly(beta.name);
+
+        federation.play(new Restore(0), WATCH, new Resume(), WATCH);
+
+        assertThat(control().blockers()).extracting(Blocker::reason).contains(Reason.NoWitness);
+        assertThat(federation.agents.writers()).doesNotContain(alpha.name);
+    }
+
+    @Test
+    void thePreviewShowsThatADrainKeepsTheClaims() {
+        federation.play(
+                new Apply("queue"),
+                new Act.Edit(Manifests.policy("queue"), "/spec/volumeAffinity", "\"None\""),
+                WATCH,
+                new Act.Pause(),
+                Act.drain("alpha"),
+                WATCH);
+        federation.operator.request("preview", true);
+        federation.play(new Wait(5));
+
+        assertThat(control().status().preview().orElseThrow().changes())
+                .contains(
+                        new ControlState.Change(
+                                ControlState.Action.Stop,
+                                Manifests.workload("queue").toString(),
+                                alpha.name));
     }
 
     private void exportAndBackUp() {

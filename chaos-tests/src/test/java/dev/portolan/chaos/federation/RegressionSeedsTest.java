@@ -19,6 +19,8 @@ final class RegressionSeedsTest {
         "4086, a Restore that a backup has caught halfway ends",
         "4262, a revision of an unnoticed rollback bars no update",
         "5071, protection that ends after a rollback can start again",
+        "7218, a cause outlasts a stalled watch",
+        "8358, a move without any snapshot does not block the end of protection",
     })
     void keepsTheInvariants(long seed, String expectation, @TempDir Path directory) {
         assertThat(Story.random(seed, directory).violation()).as(expectation).isEmpty();

@@ -70,6 +70,7 @@ final class VirtualMember {
     private final ChangeCursor changes;
     private final Multiset<Fault> faults = HashMultiset.create();
     private Instant wakeAt = Instant.MIN;
+    private Instant bootTime = Instant.EPOCH;
     private Instant lastContact = Instant.MIN;
 
     VirtualMember(ClusterName name, int number, FederationClock clock, Path directory) {
@@ -131,13 +132,18 @@ final class VirtualMember {
                 () -> {
                     faults.remove(fault);
                     if (fault == Fault.POWER_OFF) {
-                        cluster.afterPowerLoss(clock.instant());
+                        bootTime = clock.instant();
+                        cluster.afterPowerLoss(bootTime);
                     }
                 });
     }
 
     boolean has(Fault fault) {
         return faults.contains(fault);
+    }
+
+    boolean hasJustBooted() {
+        return bootTime.plusSeconds(1).isAfter(clock.instant());
     }
 
     void recordContact() {

@@ -100,11 +100,12 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
                 .ifPresent(_ -> dropRetainedCopy(member));
     }
 
-    /** A node takes its snapshots back if the VolumeGroup returns in the same epoch. */
+    /** A node takes its snapshots back if the VolumeGroup returns under the same grant. */
     private SimulatedAgent startAgent(VirtualMember member, VolumeGroup.Spec spec) {
         SimulatedAgent former = retired.get(member.name);
         if (former == null
-                || !former.volumeGroup().orElseThrow().spec().epoch().equals(spec.epoch())) {
+                || !former.volumeGroup().orElseThrow().spec().epoch().equals(spec.epoch())
+                || !former.volumeGroup().orElseThrow().spec().primary().equals(spec.primary())) {
             return new SimulatedAgent(member.name, GroupName.parse(spec.group()), this, 1);
         }
         dropRetainedCopy(member);

@@ -161,10 +161,13 @@ public record ControlState(Spec spec, Status status) implements ControlStateBuil
             Silent("does not answer"),
             NoLease("lacks or refuses the leader's lease, so another leader may be alive"),
             NotJoined("was a member under the last leader, and has no MemberCluster"),
-            UnknownApplication("is the primary of %s; apply that ProtectedApplication again"),
+            UnknownApplication(
+                    "is the primary of %s; apply that ProtectedApplication again, or, if"
+                            + " you had deleted it, overrule this member"),
             UnknownLocation("backs %s up to an unknown BackupLocation; apply that again"),
             Unsigned("reports a role in %s that this federation has not signed"),
             PrimaryUnconfirmed("does not confirm the primary of %s, so a resume may lose writes"),
+            NoWitness("is the only member, and %s may have moved to one that joined later"),
             PrimaryNotPlaced("is the primary of %s, whose workload is not placed there"),
             EndangersData("has a newer %s, whose rollback can delete data; apply its manifest");
 

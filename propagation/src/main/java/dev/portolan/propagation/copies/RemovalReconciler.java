@@ -1,6 +1,9 @@
 package dev.portolan.propagation.copies;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 
 import dev.portolan.controller.ReconcileResult;
@@ -23,6 +26,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.KeepMark;
 import dev.portolan.propagation.apply.PlacedWorkload;
 import dev.portolan.propagation.desired.FederationChange;
@@ -60,6 +64,10 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
 
     private final Map<TemplateRef, Sighting> sightings = new ConcurrentHashMap<>();
 
+    /** The members whose watch had not shown a copy when it was withdrawn. It may have stalled. */
+    private final SetMultimap<TemplateRef, ClusterName> unseen =
+            Multimaps.synchronizedSetMultimap(HashMultimap.create());
+
     /** The time at which this leader first saw a version of a record. */
     private record Sighting(Revision revision, Instant at) {}
 
@@ -79,6 +87,11 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
     }
 
     private void onChanged(FederationChange change, Consumer<TemplateRef> enqueue) {
+        for (ResourceKey key : change.desired()) {
+            change.before()
+                    .desired(key)
+                    .ifPresent(old -> noteUnseenCopies(old, change.after(), enqueue));
+        }
         for (ResourceKey key : change.objects()) {
             change.after().removal(key).map(Removal::template).ifPresent(enqueue);
         }
@@ -86,6 +99,26 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
                 .flatMap(key -> change.after().desired(key).stream())
                 .filter(desired -> !desired.isWorkload())
                 .forEach(desired -> enqueue.accept(TemplateRef.of(desired.key(), desired.uid())));
+    }
+
+    private void noteUnseenCopies(
+            DesiredObject before, FederationSnapshot after, Consumer<TemplateRef> enqueue) {
+        TemplateRef template = TemplateRef.of(before.key(), before.uid());
+        for (ClusterName member :
+                Sets.difference(before.shares().keySet(), targetsOf(template, after))) {
+            Document copy = leader.views().view(member).managedObjects().get(before.key());
+            if (!isCopyOf(Removal.of(template), Optional.ofNullable(copy))) {
+                unseen.put(template, member);
+                enqueue.accept(template);
+            }
+        }
+    }
+
+    private static Set<ClusterName> targetsOf(TemplateRef template, FederationSnapshot snapshot) {
+        return snapshot.desired(template.key())
+                .filter(desired -> desired.uid().equals(template.uid()))
+                .map(desired -> desired.shares().keySet())
+                .orElse(Set.of());
     }
 
     @Override
@@ -97,11 +130,7 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         ResourceKey key = Removal.key(template);
         Optional<StoredObject> stored = snapshot.objects().find(key);
         Removal before = snapshot.removal(key).orElseGet(() -> Removal.of(template));
-        Set<ClusterName> targets =
-                snapshot.desired(template.key())
-                        .filter(desired -> desired.uid().equals(template.uid()))
-                        .map(desired -> desired.shares().keySet())
-                        .orElse(Set.of());
+        Set<ClusterName> targets = targetsOf(template, snapshot);
         Set<ClusterName> temporary = withoutPlacement(template.key(), targets, snapshot);
 
         Removal pending =
@@ -114,6 +143,7 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
                         RemovalCause.Reason.Temporary.of(template));
         if (after.saysNothing()) {
             sightings.remove(template);
+            unseen.removeAll(template);
             return ReconcileResult.write(
                     stored.map(object -> Write.delete(key, object.revision())).stream().toList());
         }
@@ -217,7 +247,8 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
         if (type.equals(ResourceType.SERVICE_IMPORTS)) {
             return hasImport(view, new ServiceRef(key.namespace(), key.name()));
         }
-        if (type.equals(ResourceType.VOLUME_DRILLS)) {
+        if (type.equals(ResourceType.VOLUME_DRILLS)
+                || unseen.containsEntry(removal.template(), member.name())) {
             return readsCopy(removal, member.name());
         }
         if (view.facts().syncedTypes().contains(type)

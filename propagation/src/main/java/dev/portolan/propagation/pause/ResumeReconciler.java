@@ -310,7 +310,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
                 placed.isEmpty() || status.workloadMember().map(placed::contains).orElse(true);
         return Optional.of(Reason.PrimaryNotPlaced)
                 .filter(_ -> primary.isNewsTo(status) || !isPlaced)
-                .or(() -> unknownLocation(primary));
+                .or(() -> unknownLocation(primary))
+                .or(() ->
+                        Optional.of(Reason.NoWitness).filter(_ -> snapshot.members().size() == 1));
     }
 
     /** A resume would take the credentials from the primary, and so end its backups. */

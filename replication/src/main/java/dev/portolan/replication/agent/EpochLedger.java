@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * (generation).
  *
  * @param epochSeen the highest epoch seen in a spec or reported by a witness
+ * @param primary the member to which the latest spec grants its epoch
  * @param role the role in that epoch; empty, which denies writes, until its spec arrives
  * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if
  *     their content is obsolete
@@ -43,6 +44,7 @@ public record EpochLedger(
         Namespace namespace,
         List<String> claims,
         Epoch epochSeen,
+        Optional<ClusterName> primary,
         Optional<Role> role,
         Epoch writer,
         Map<String, String> volumes,
@@ -61,6 +63,7 @@ public record EpochLedger(
                 namespace,
                 List.of(),
                 Epoch.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Epoch.NONE,
                 Map.of(),
@@ -92,6 +95,7 @@ public record EpochLedger(
                         group.namespace(),
                         spec.claims(),
                         status.epochSeen(),
+                        Optional.empty(),
                         role,
                         status.host().writer(),
                         status.host().volumes(),
@@ -123,6 +127,7 @@ public record EpochLedger(
                         .max(Comparator.comparingLong(LeaseTerms::version));
         return with().claims(spec.claims())
                 .epochSeen(spec.epoch())
+                .primary(spec.primary())
                 .role(Optional.of(nextRole))
                 .terms(nextTerms)
                 .build();
@@ -135,7 +140,11 @@ public record EpochLedger(
     EpochLedger supersededBy(Epoch epoch) {
         return epoch.compareTo(epochSeen) <= 0
                 ? this
-                : with().epochSeen(epoch).role(Optional.empty()).terms(Optional.empty()).build();
+                : with().epochSeen(epoch)
+                        .primary(Optional.empty())
+                        .role(Optional.empty())
+                        .terms(Optional.empty())
+                        .build();
     }
 
     /** Marks the local volumes as the authoritative content of the current epoch. */

@@ -181,7 +181,7 @@ final class NodeGroups implements AutoCloseable {
             forget(name, /* hostMoved= */ !current.status().host().node().isEmpty());
         } else if (!hosted.containsKey(name)) {
             if (!stores.containsKey(name)) {
-                retained.revive(name, current.spec().epoch());
+                retained.revive(name, current.spec());
             }
             var file = new LedgerFile(directory(name));
             store(name).load();
@@ -212,7 +212,7 @@ final class NodeGroups implements AutoCloseable {
     private boolean isReservedForFormerHost(GroupName name, VolumeGroup cached) {
         if (!cached.status().host().node().isEmpty()
                 || cached.spec().role() == VolumeGroup.Role.Secondary
-                || retained.canRevive(name, cached.spec().epoch())) {
+                || retained.canRevive(name, cached.spec())) {
             hostlessSince.remove(name);
             return false;
         }
@@ -308,11 +308,7 @@ final class NodeGroups implements AutoCloseable {
         }
         ledger.ifPresent(environment.gate()::unregister);
         store(name).load();
-        retained.retain(
-                store(name),
-                directory(name),
-                ledger.map(EpochLedger::epochSeen).orElse(Epoch.NONE),
-                hostMoved);
+        retained.retain(store(name), directory(name), ledger, hostMoved);
         ledgers.clear(directory(name));
         stores.remove(name);
         requested.remove(name);

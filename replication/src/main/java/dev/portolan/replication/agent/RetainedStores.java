@@ -2,6 +2,7 @@ package dev.portolan.replication.agent;
 
 import com.google.common.collect.ImmutableList;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -66,11 +67,17 @@ final class RetainedStores {
      *
      * @param home the name of the group's directory, in which its divergences stay
      * @param epoch the highest epoch that the node had seen
+     * @param primary the primary of that epoch, if the node knew it
      * @param hostMoved true if the group went to another node, and false if its VolumeGroup was
      *     deleted
      */
     record Marker(
-            String name, String home, Epoch epoch, boolean hostMoved, RetainedCopy.Status copy) {
+            String name,
+            String home,
+            Epoch epoch,
+            Optional<ClusterName> primary,
+            boolean hostMoved,
+            RetainedCopy.Status copy) {
         Marker {
             if (name.isEmpty() || home.isEmpty() || epoch == null || copy == null) {
                 throw new IllegalArgumentException(
@@ -157,7 +164,11 @@ final class RetainedStores {
      *
      * @param hostMoved true if the group went to another node
      */
-    void retain(GenerationStore store, Path directory, Epoch epochSeen, boolean hostMoved) {
+    void retain(
+            GenerationStore store,
+            Path directory,
+            Optional<EpochLedger> ledger,
+            boolean hostMoved) {
         GroupName group = store.group();
         Duration keep =
                 Collections.max(
@@ -179,7 +190,12 @@ final class RetainedStores {
                         + UUID.randomUUID().toString().substring(0, 8);
         var marker =
                 new Marker(
-                        name, String.valueOf(directory.getFileName()), epochSeen, hostMoved, copy);
+                        name,
+                        String.valueOf(directory.getFileName()),
+                        ledger.map(EpochLedger::epochSeen).orElse(Epoch.NONE),
+                        ledger.flatMap(EpochLedger::primary),
+                        hostMoved,
+                        copy);
         store.close();
         try {
             DurableFileOps.replaceAtomically(
@@ -237,20 +253,22 @@ final class RetainedStores {
                         disk));
     }
 
-    boolean canRevive(GroupName group, Epoch epoch) {
-        return revivable(group, epoch).isPresent();
+    boolean canRevive(GroupName group, VolumeGroup.Spec spec) {
+        return revivable(group, spec).isPresent();
     }
 
     /**
-     * The end of a protection raises the epoch. So in the same epoch, only the VolumeGroup was
-     * deleted.
+     * The end of a protection raises the epoch. So under the same grant, only the VolumeGroup was
+     * deleted. A restored control cluster may grant the same epoch to another member.
      */
-    private Optional<Entry> revivable(GroupName group, Epoch epoch) {
+    private Optional<Entry> revivable(GroupName group, VolumeGroup.Spec spec) {
         return entries.values().stream()
                 .filter(entry ->
                         !entry.marker().hostMoved()
                                 && entry.marker().copy().group().equals(group.toString())
-                                && entry.marker().epoch().equals(epoch))
+                                && entry.marker().epoch().equals(spec.epoch())
+                                && (entry.marker().primary().isEmpty()
+                                        || entry.marker().primary().equals(spec.primary())))
                 .findFirst();
     }
 
@@ -258,8 +276,8 @@ final class RetainedStores {
      * Gives a group its directory back, with ledger and generations, if its VolumeGroup has
      * returned in the same epoch.
      */
-    synchronized void revive(GroupName group, Epoch epoch) {
-        Optional<Entry> found = revivable(group, epoch);
+    synchronized void revive(GroupName group, VolumeGroup.Spec spec) {
+        Optional<Entry> found = revivable(group, spec);
         if (found.isEmpty()) {
             return;
         }

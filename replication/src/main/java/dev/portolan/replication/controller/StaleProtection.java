@@ -132,6 +132,9 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                         .isPresent()) {
             return Optional.of("a change of its primary or its lease has begun");
         }
+        if (ports.allMembers().count() == 1) {
+            return Optional.of("no other member can confirm that none has taken over");
+        }
         ResourceKey key = ApplicationViewReader.volumeGroupKey(primary.name());
         List<ClusterName> unsure = new ArrayList<>();
         // Without witnesses, any member may have taken over.

@@ -5,6 +5,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.recovery.FallbackDecider;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -35,7 +36,7 @@ public final class ReleaseCheck {
             }
             Optional<ClusterName> primary =
                     group.grant().map(Grant::primary).filter(view.members()::containsKey);
-            if (primary.isEmpty()) {
+            if (primary.isEmpty() || hasNothingToRestore(view, group)) {
                 continue;
             }
             if (!group.reachable().contains(primary.get())) {
@@ -74,6 +75,13 @@ public final class ReleaseCheck {
                                 .filter(primary -> primary.host().writer().equals(grant.epoch()))
                                 .isEmpty())
                 .isPresent();
+    }
+
+    /** Such a move never ends, and has changed no volume. */
+    private static boolean hasNothingToRestore(ApplicationView view, GroupView group) {
+        return FallbackDecider.damage(group).isPresent()
+                && group.reachable().containsAll(view.members().keySet())
+                && group.statuses().allMatch(status -> status.cutTime().isEmpty());
     }
 
     private static boolean isBehindMembers(GroupView group) {

@@ -93,6 +93,9 @@ public final class StaleVolumeCheck {
     public static List<ClusterName> membersWithStaleClaims(ApplicationView view) {
         return view.members().keySet().stream()
                 .filter(member -> !view.isGrantedTo(member))
+                // The source of an unfinished move has the newest writes.
+                .filter(member ->
+                        !view.application().status().primary().equals(Optional.of(member)))
                 .filter(member ->
                         view.groups().stream()
                                 .anyMatch(group ->

@@ -85,7 +85,8 @@ public final class FallbackDecider {
                     damage
                             + (state.view().groups().size() == 1
                                     ? ", and no ready member holds another; bring back a member"
-                                            + " that has a copy"
+                                            + " that has a copy. If there is none, delete this"
+                                            + " ProtectedApplication to go on from the old claims"
                                     : ", which holds no other; move the application with `portolan"
                                             + " dr failover --to MEMBER`"));
         }

@@ -78,6 +78,7 @@ class TransferAdmissionTest {
                         new Namespace("shop"),
                         List.of(),
                         new Epoch(5),
+                        Optional.of(PRIMARY),
                         Optional.of(role),
                         new Epoch(writerEpoch),
                         Map.of(),

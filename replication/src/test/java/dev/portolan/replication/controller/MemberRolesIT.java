@@ -161,7 +161,9 @@ class MemberRolesIT {
                     status ->
                             status.reason().contains("may run the workload; override")
                                     || status.phase().equals("FailingOver"));
-            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo(primary);
+            // The status of a move is stored before its grant.
+            await().until(() ->
+                    federation.backup().orElseThrow().primary().value().equals(primary));
         }
     }
 

@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -544,6 +545,21 @@ class MistakesIT {
                 status -> status.lastRecovery().isPresent() && status.phase().equals("Protected"));
         assertThat(journal("fra")).hasContent(PRECIOUS);
         assertThat(federation.member("fra").listRetainedCopies()).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void anEpochThatARestoredLogGrantsToAnotherMemberRevivesNoSnapshot() throws Exception {
+        deleteApplication();
+        await().atMost(TIMEOUT).until(() -> federation.retainedCopies().size() == 2);
+        federation.restore(Optional.empty(), 2);
+
+        Files.writeString(journal("lon"), "new");
+        federation.protect("lon", "lon");
+
+        awaitPhase("Protected");
+        assertThat(journal("lon")).hasContent("new");
+        assertThat(federation.retainedCopies()).hasSize(2);
     }
 
     @Test

@@ -60,7 +60,7 @@ spec:
                         required: [member, reason]
                         properties:
                           member: {type: string, description: The member cluster.}
-                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, UnknownLocation, Unsigned, PrimaryUnconfirmed, PrimaryNotPlaced, EndangersData], description: The kind of blocker.}
+                          reason: {type: string, enum: [OtherLeader, LeaseNotExpired, Silent, NoLease, NotJoined, UnknownApplication, UnknownLocation, Unsigned, PrimaryUnconfirmed, NoWitness, PrimaryNotPlaced, EndangersData], description: The kind of blocker.}
                           object: {type: string, description: The ProtectedApplication or copy that it concerns.}
                     changes:
                       type: array
