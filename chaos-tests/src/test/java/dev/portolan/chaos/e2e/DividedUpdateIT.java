@@ -42,7 +42,7 @@ class DividedUpdateIT {
                         "Deployment",
                         "web",
                         "replicas: 3, progressDeadlineSeconds: 20, strategy: {rollingUpdate:"
-                            + " {maxSurge: 0, maxUnavailable: 1}}"));
+                                + " {maxSurge: 0, maxUnavailable: 1}}"));
         control.run("wait", "deployment/web", "--for=condition=Available", "--timeout=2m");
 
         control.run(
@@ -50,7 +50,7 @@ class DividedUpdateIT {
                 "deployment/web",
                 "-p",
                 "spec: {template: {spec: {containers: [{name: main, readinessProbe: {tcpSocket:"
-                    + " {port: 1}}}]}}}");
+                        + " {port: 1}}}]}}}");
 
         assertThat(control.attempt("rollout", "status", "deployment/web", "--timeout=2m").err())
                 .contains("exceeded its progress deadline");
