@@ -23,6 +23,7 @@ public enum BenchmarkTool {
     KNOTD("knot"),
     /** Debian has none; scripts/ci-prerequisites installs it from conda-forge. */
     KUBE_APISERVER("kubernetes-server"),
+    KUBE_SCHEDULER("kubernetes-server"),
     NAMED("bind9"),
     NSD("nsd"),
     OPENSSL("openssl"),

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A real kube-apiserver with RBAC in a child process, and an administrator's client for it. */
 public record KubeApiserverProcess(
@@ -23,8 +24,8 @@ public record KubeApiserverProcess(
      *
      * @param daemon a running daemon, whose administrator's token and keys the server reuses
      */
-    public static KubeApiserverProcess start(LocalEtcdCluster etcd, DaemonLauncher daemon)
-            throws IOException {
+    public static KubeApiserverProcess start(
+            LocalEtcdCluster etcd, DaemonLauncher daemon, String... flags) throws IOException {
         Path directory = daemon.directory();
         String token = daemon.adminToken();
         int port = LocalPorts.findFree(1).getFirst();
@@ -49,7 +50,11 @@ public record KubeApiserverProcess(
                         "--service-account-issuer=https://kubernetes.default.svc",
                         "--service-cluster-ip-range=10.96.0.0/16",
                         "--endpoint-reconciler-type=none");
-        ChildProcess process = ChildProcess.start(name, command, directory);
+        ChildProcess process =
+                ChildProcess.start(
+                        name,
+                        Stream.concat(command.stream(), Stream.of(flags)).toList(),
+                        directory);
         String url = "https://127.0.0.1:" + port;
         Kubeconfig kubeconfig =
                 process.await(

@@ -21,11 +21,15 @@ import java.util.stream.Stream;
 public final class UpdateLimits {
     public static final String ANNOTATION = "portolan.dev/update-limits";
 
-    /** A field of a Deployment or a StatefulSet that limits its update. */
+    /**
+     * A field that limits the update of a Deployment or a StatefulSet, or holds a CronJob that
+     * moves.
+     */
     public enum Field {
         MAX_UNAVAILABLE("/spec/strategy/rollingUpdate", "maxUnavailable"),
         MAX_SURGE("/spec/strategy/rollingUpdate", "maxSurge"),
         PAUSED("/spec", "paused"),
+        SUSPEND("/spec", "suspend"),
         STRATEGY_TYPE("/spec/updateStrategy", "type"),
         PARTITION("/spec/updateStrategy/rollingUpdate", "partition");
 

@@ -308,7 +308,9 @@ final class ReplicaAllocator {
                                     demands.replicas(c) - allocation.share(c),
                                     context.quota().maxTotal() - allocation.placed());
             int retained = Math.min(missing, context.refusedOn(c));
-            if (retained > 0 && !replaced && ranking.filterResults().get(c).keepsReplicas()) {
+            FilterResult result = ranking.filterResults().get(c);
+            boolean isLastCopy = result == FilterResult.EVICT && allocation.isEmpty();
+            if (retained > 0 && !replaced && (result.keepsReplicas() || isLastCopy)) {
                 allocation.add(c, retained);
                 total += retained;
             }

@@ -8,6 +8,8 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.scheduler.explain.ClusterRanking;
 import dev.portolan.scheduler.explain.PlanExplainer;
 import dev.portolan.scheduler.fleet.FleetIndex;
@@ -16,9 +18,13 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The entry point of the placement algorithm: filters and scores the member clusters, then assigns
@@ -42,16 +48,88 @@ public final class Scheduler implements PlacementDecider {
 
     @Override
     public Plan decide(FleetView view, PlacementRequest request, Instant now) {
-        QuotaSearch.Attempt result = attempt(view, request.withUpdatedMembers(Set.of()), now);
+        QuotaSearch.Attempt result =
+                attempt(view, request.withUpdatedMembers(Set.of()).withUncallable(Set.of()), now);
+        if (withoutPlace(result) > 0) {
+            result = withLastResorts(result, now);
+        }
         if (movesReplicasTo(request.updatedMembers(), result)) {
-            // Replicas avoid a rollout's new version, unless that leaves some without a place.
-            QuotaSearch.Attempt onStableVersion = attempt(view, request, now);
-            if (withoutPlace(onStableVersion) <= withoutPlace(result)) {
-                result = onStableVersion;
-            }
+            result =
+                    ifPossible(result, plain -> plain.withUpdatedMembers(request.updatedMembers()));
+        }
+        if (isConfinedTo(request.uncallable(), result)) {
+            result = ifPossible(result, plain -> plain.withUncallable(request.uncallable()));
         }
         return new PlanExplainer(result.ranking(), result.allocation())
                 .plan(RuleViolationCounter.countViolations(result.ranking(), result.allocation()));
+    }
+
+    /** Applies a further restriction, unless that leaves more replicas without a place. */
+    private QuotaSearch.Attempt ifPossible(
+            QuotaSearch.Attempt first, UnaryOperator<PlacementRequest> restriction) {
+        SchedulingContext context = first.ranking().context();
+        QuotaSearch.Attempt second =
+                attempt(context.view(), restriction.apply(context.request()), context.now());
+        return withoutPlace(second) <= withoutPlace(first) ? second : first;
+    }
+
+    /**
+     * Tries the members that have refused the pods a while ago, though never at a victim's cost. A
+     * CronJob may also go to a full member, where its runs wait as on one cluster.
+     */
+    private QuotaSearch.Attempt withLastResorts(QuotaSearch.Attempt first, Instant now) {
+        FleetView view = first.ranking().context().view();
+        PlacementRequest request = first.ranking().context().request();
+        PlacementRequest relaxed =
+                request.workload().ref().isCronJob()
+                                && request.current().filter(Scheduler::isBeingPreempted).isEmpty()
+                        ? request.withFreedByPreemption(reservations(view))
+                        : request.withCurrent(
+                                request.current().map(current -> withoutOldRefusals(current, now)));
+        if (!request.freedByPreemption().isEmpty() || relaxed.equals(request)) {
+            return first;
+        }
+        QuotaSearch.Attempt second = attempt(view, relaxed, now);
+        return withoutPlace(second) < withoutPlace(first) ? second : first;
+    }
+
+    private static boolean isBeingPreempted(Placement current) {
+        return current.status().preempted() > 0 && !current.unreservedUsage().isEmpty();
+    }
+
+    private static Map<ClusterName, ResourceVector> reservations(FleetView view) {
+        return IntStream.range(0, view.members().size())
+                .boxed()
+                .collect(
+                        Collectors.toMap(
+                                c -> view.members().get(c).name(),
+                                c -> view.reservedCapacity().get(c).total()));
+    }
+
+    private static Placement withoutOldRefusals(Placement current, Instant now) {
+        List<Placement.ClusterStatus> reports =
+                current.status().clusters().stream()
+                        .map(report ->
+                                report.withRefusal(
+                                        report.refusal().filter(refusal -> !refusal.mayRetry(now))))
+                        .toList();
+        return new Placement(
+                current.namespace(),
+                current.name(),
+                current.spec(),
+                current.status().withClusters(reports));
+    }
+
+    /** Returns true if only these members get replicas, and the policy does not ask for that. */
+    private static boolean isConfinedTo(Set<ClusterName> members, QuotaSearch.Attempt attempt) {
+        SchedulingContext context = attempt.ranking().context();
+        PlacementPolicy.Spec policy = context.request().policy().spec();
+        return !members.isEmpty()
+                && !attempt.allocation().isEmpty()
+                && policy.clusterGroups().isEmpty()
+                && policy.replicas().weights().isEmpty()
+                && Arrays.stream(attempt.allocation().chosen())
+                        .allMatch(c -> members.contains(context.member(c).name()));
     }
 
     private QuotaSearch.Attempt attempt(FleetView view, PlacementRequest request, Instant now) {

@@ -7,6 +7,7 @@ import dev.portolan.scheduler.divide.EvenDivision;
 import dev.portolan.scheduler.divide.PackDivision;
 import dev.portolan.scheduler.divide.WeightedDivision;
 import dev.portolan.scheduler.filter.ApiFilter;
+import dev.portolan.scheduler.filter.CallableFilter;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.ClusterAffinityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
@@ -16,6 +17,7 @@ import dev.portolan.scheduler.filter.OverrideFilter;
 import dev.portolan.scheduler.filter.PendingFilter;
 import dev.portolan.scheduler.filter.PermissionFilter;
 import dev.portolan.scheduler.filter.PluginFilter;
+import dev.portolan.scheduler.filter.PodClassFilter;
 import dev.portolan.scheduler.filter.PrimaryVolumeFilter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.ReadinessFilter;
@@ -24,6 +26,7 @@ import dev.portolan.scheduler.filter.StartedJobFilter;
 import dev.portolan.scheduler.filter.StorageClassFilter;
 import dev.portolan.scheduler.filter.SuspensionFilter;
 import dev.portolan.scheduler.filter.TaintFilter;
+import dev.portolan.scheduler.filter.TurnFilter;
 import dev.portolan.scheduler.filter.VolumeAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAntiAffinityFilter;
@@ -83,13 +86,16 @@ public record SchedulerProfile(
                         new WorkloadAffinityFilter(),
                         new WorkloadAntiAffinityFilter(),
                         new ApiFilter(),
+                        new PodClassFilter(),
                         new NodeFilter(),
                         new StorageClassFilter(),
                         new LatencyFilter(),
+                        new CallableFilter(),
                         new PluginFilter(),
                         new PendingFilter(),
                         new StartedJobFilter(),
                         new QuotaFilter(),
+                        new TurnFilter(),
                         new CapacityFilter(),
                         new PrimaryVolumeFilter(),
                         new VolumeAffinityFilter()),

@@ -20,6 +20,7 @@ import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.workload.MemberDemand;
 import dev.portolan.model.workload.NodeConstraints;
+import dev.portolan.model.workload.PodTraits;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -154,9 +155,11 @@ final class RandomPlacementScenario {
                                 replicas,
                                 podOn("c" + c),
                                 NodeConstraints.NONE,
+                                PodTraits.NONE,
                                 List.of(),
                                 List.of(),
                                 /* setsOrdinals= */ false,
+                                Optional.empty(),
                                 Optional.empty()));
             }
         }

@@ -8,7 +8,6 @@ import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -23,7 +22,6 @@ import dev.portolan.model.policy.ReplicaRule;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -227,18 +225,6 @@ class VolumeAffinityTest {
 
     private Plan decide(WorkloadFixture workload, PolicyFixture policy, ClaimLocations claims) {
         PlacementRequest withoutClaims = workload.requestWith(policy);
-        return SchedulerFixture.decide(
-                fleet,
-                new PlacementRequest(
-                        withoutClaims.workload(),
-                        withoutClaims.policy(),
-                        withoutClaims.current(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        claims,
-                        PlacePermission.EVERYWHERE,
-                        Set.of()));
+        return SchedulerFixture.decide(fleet, withoutClaims.withClaims(claims));
     }
 }

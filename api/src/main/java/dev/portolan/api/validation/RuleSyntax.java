@@ -47,6 +47,7 @@ final class RuleSyntax {
                             VolumeChecks.BY_NAME,
                             WorkloadChecks.BY_NAME,
                             JobChecks.BY_NAME,
+                            DeviceChecks.BY_NAME,
                             AutoscalerChecks.BY_NAME,
                             ServiceChecks.BY_NAME,
                             NetworkChecks.BY_NAME,

@@ -21,6 +21,7 @@ omitZero: [
   minReadySeconds, hostPort, nodePort, healthCheckNodePort, initialDelaySeconds, v1.Probe.timeoutSeconds,
   v1.Probe.periodSeconds, successThreshold, v1.Probe.failureThreshold, v1.ServicePort.targetPort, number,
   v1.AWSElasticBlockStoreVolumeSource.partition, v1.GCEPersistentDiskVolumeSource.partition, core.v1.Event.count,
+  v1.ExactDeviceRequest.count, v1.DeviceSubRequest.count,
   readOnly, stdin, stdinOnce, tty, hostNetwork, hostPID, hostIPC, paused, publishNotReadyAddresses, globalDefault,
   unschedulable, chapAuthDiscovery, chapAuthSession, sslEnabled, insecureSkipTLSVerify]
 keepZero: [v1.AzureDiskVolumeSource.readOnly, v1.CSIVolumeSource.readOnly]
@@ -191,6 +192,16 @@ definitions:
   v1.NetworkPolicy: {set: {spec: {}}}
   v1.NetworkPolicySpec: {set: {podSelector: {}}, compute: policyTypes}
   v1.NetworkPolicyPort: {set: {protocol: TCP}}
+
+  # Devices
+  v1.DeviceClass: {set: {spec: {}}}
+  resource.v1.ResourceClaim: {set: {spec: {}, status: {}}}
+  v1.ResourceClaimTemplate: {set: {spec: {}}}
+  v1.ResourceClaimTemplateSpec: {set: {metadata: {}, spec: {}}}
+  v1.ResourceClaimSpec: {set: {devices: {}}}
+  v1.DeviceClaim: {set: {requests: null}}
+  v1.ExactDeviceRequest: {set: {allocationMode: ExactCount}, when: {allocationMode: {ExactCount: {count: 1}}}}
+  v1.DeviceSubRequest: {set: {allocationMode: ExactCount}, when: {allocationMode: {ExactCount: {count: 1}}}}
 
   # Configuration and access
   v1.APIService: {set: {spec: {}, status: {}}}

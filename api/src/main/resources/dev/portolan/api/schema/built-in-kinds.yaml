@@ -447,6 +447,24 @@ kinds:
       - Age
       - {name: PreemptionPolicy, jsonPath: .preemptionPolicy, ifAbsent: PreemptLowerPriority, description: Whether pods may preempt lower-priority pods.}
 
+  - kind: DeviceClass
+    apiVersion: resource.k8s.io/v1
+    plural: deviceclasses
+    scope: Cluster
+    columns: [Name, Age]
+
+  - kind: ResourceClaim
+    apiVersion: resource.k8s.io/v1
+    plural: resourceclaims
+    definition: resource.v1.ResourceClaim
+    subresources: [status]
+    columns: [Name, Age]
+
+  - kind: ResourceClaimTemplate
+    apiVersion: resource.k8s.io/v1
+    plural: resourceclaimtemplates
+    columns: [Name, Age]
+
   - kind: ValidatingAdmissionPolicy
     apiVersion: admissionregistration.k8s.io/v1
     plural: validatingadmissionpolicies

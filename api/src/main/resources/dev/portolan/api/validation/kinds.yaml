@@ -148,6 +148,26 @@ v1.NetworkPolicyPort: {$: portRange, protocol: "enum(TCP,UDP,SCTP)", port: portO
 v1.NetworkPolicyPeer: {$: networkPeer}
 v1.IPBlock: {$: ipBlock}
 
+# Devices
+v1.DeviceClassSpec: {selectors: atMost(32)}
+resource.v1.ResourceClaim: {spec: immutable}
+v1.ResourceClaimTemplate: {spec: immutable}
+v1.DeviceClaim: {requests: atMost(32) unique(name), constraints: atMost(32), config: atMost(32)}
+v1.DeviceRequest: {$: deviceRequest, name: always:dnsLabel, firstAvailable: atMost(8) unique(name)}
+v1.ExactDeviceRequest:
+  deviceClassName: required subdomain
+  selectors: atMost(32)
+  allocationMode: enum(All,ExactCount)
+  count: if(allocationMode=ExactCount):min(1) if(allocationMode=All):invalid
+v1.DeviceSubRequest:
+  name: always:dnsLabel
+  deviceClassName: required subdomain
+  selectors: atMost(32)
+  allocationMode: enum(All,ExactCount)
+  count: if(allocationMode=ExactCount):min(1) if(allocationMode=All):invalid
+v1.DeviceSelector: {cel: present}
+v1.CELDeviceSelector: {expression: always:deviceSelector}
+
 # Configuration and access
 v1.ConfigMap: {$: configMapData}
 v1.Secret: {$: secretData, type: immutable}

@@ -18,6 +18,7 @@ import io.kubernetes.client.proto.V1Events;
 import io.kubernetes.client.proto.V1Networking;
 import io.kubernetes.client.proto.V1Policy;
 import io.kubernetes.client.proto.V1Rbac;
+import io.kubernetes.client.proto.V1Resource;
 import io.kubernetes.client.proto.V1Scheduling;
 import io.kubernetes.client.proto.V1Storage;
 import io.kubernetes.client.proto.V2Autoscaling;
@@ -48,6 +49,7 @@ final class ProtobufDescriptors {
                     V1Autoscaling.getDescriptor(),
                     V2Autoscaling.getDescriptor(),
                     V1Batch.getDescriptor(),
+                    V1Resource.getDescriptor(),
                     V1Coordination.getDescriptor(),
                     V1Discovery.getDescriptor(),
                     V1Events.getDescriptor(),

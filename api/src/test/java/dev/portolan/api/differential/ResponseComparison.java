@@ -34,6 +34,8 @@ final class ResponseComparison {
                     "ClusterRoleBinding",
                     "Lease",
                     "LimitRange",
+                    "ResourceClaim",
+                    "ResourceClaimTemplate",
                     "ResourceQuota",
                     "HorizontalPodAutoscaler");
 

@@ -21,8 +21,8 @@ differences:
     request: (Service patch|PersistentVolumeClaim patch /spec/dataSource|StatefulSet create /spec/serviceName|PriorityClass create /value) .*
     difference: 'field /metadata/managedFields/0/fieldsV1/(f:spec/)?f:(ipFamilies|ipFamilyPolicy|clusterIP|externalTrafficPolicy|dataSource|serviceName|value): .*'
   - name: Owners of empty and generated fields
-    request: (Role|ClusterRole|LimitRange) create /(rules|spec|spec/limits) (remove|empty)
-    difference: 'field /metadata/managedFields: absent in Kubernetes, .*"f:(rules|limits)":\{\}.*'
+    request: (Role|ClusterRole|LimitRange|ResourceClaim(Template)?) create /(rules|spec|spec/limits|spec(/spec)?(/devices(/requests)?)?) (remove|empty)
+    difference: 'field /metadata/managedFields: absent in Kubernetes, .*"f:(rules|limits|requests)":\{\}.*'
   - name: Stricter checks
     request: (PodDisruptionBudget create /metadata/name huge|LimitRange create /metadata/name (remove|empty))
     difference: 'code 201 in Kubernetes, 422 in Portolan|cause only in Portolan: FieldValue(Invalid|Required) metadata\.name'

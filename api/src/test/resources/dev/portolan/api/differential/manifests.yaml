@@ -435,6 +435,21 @@ metadata: {name: differential}
 roleRef: {kind: ClusterRole, name: differential}
 subjects: [{kind: ServiceAccount, name: web, namespace: shop}]
 ---
+apiVersion: resource.k8s.io/v1
+kind: DeviceClass
+metadata: {name: differential}
+spec: {selectors: [{cel: {expression: "device.driver == 'gpu.example.com'"}}]}
+---
+apiVersion: resource.k8s.io/v1
+kind: ResourceClaim
+metadata: {name: differential}
+spec: {devices: {requests: [{name: gpu, firstAvailable: [{name: all, deviceClassName: gpu, allocationMode: All}]}]}}
+---
+apiVersion: resource.k8s.io/v1
+kind: ResourceClaimTemplate
+metadata: {name: differential}
+spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, count: 2}}]}}}
+---
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata: {name: differential}

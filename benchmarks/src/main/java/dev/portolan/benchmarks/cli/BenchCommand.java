@@ -22,6 +22,7 @@ import dev.portolan.benchmarks.members.MembersSuite;
 import dev.portolan.benchmarks.members.ProtectedIdleSuite;
 import dev.portolan.benchmarks.members.RealMembersSuite;
 import dev.portolan.benchmarks.members.StartSuite;
+import dev.portolan.benchmarks.members.TraceSuite;
 import dev.portolan.benchmarks.members.TrafficSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.BucketSuite;
@@ -56,6 +57,7 @@ public final class BenchCommand implements Callable<Integer> {
     private static final List<BenchmarkSuite> SUITES =
             List.of(
                     new PlacementSuite(),
+                    new TraceSuite(),
                     new DnsSuite(),
                     new ResolverSuite(),
                     new ControlSuite(),

@@ -68,6 +68,11 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
                 "/api/v1/nodes/large",
                 "application/merge-patch+json",
                 "{\"spec\": {\"taints\": null}}");
+        register(daemon);
+    }
+
+    /** Joins with the nodes that the member has. */
+    void register(BenchmarkDaemon daemon) {
         SimulatedMembers.storeCredentials(daemon, name, server.kubeconfig());
         daemon.create(
                 SimulatedMembers.MEMBER_CLUSTERS,

@@ -49,11 +49,7 @@ final class FleetChanges {
             case Act.ToggleForeignPod(String name) ->
                     federation.findMember(name).ifPresent(FleetChanges::toggleForeignPod);
             case Act.Wipe(String name) ->
-                    federation
-                            .findMember(name)
-                            .ifPresent(member ->
-                                    member.list(ResourceType.DEPLOYMENTS)
-                                            .forEach(copy -> member.delete(copy.key())));
+                    federation.findMember(name).ifPresent(federation.placements::wipe);
             case Act.SetLatency(String name, int millis) ->
                     federation.findMember(name).ifPresent(member -> member.latencyMillis = millis);
             case Act.SetSchedulingFaults(List<SchedulingFaults.Kind> kinds) ->

@@ -1,12 +1,13 @@
 package dev.portolan.chaos.federation;
 
+import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -30,10 +31,8 @@ final class PlacementChecks {
     /** The time that a deletion or a scale-down takes to reach a healthy member. */
     private static final Duration PROPAGATION_TIME = Duration.ofSeconds(5);
 
-    /** The time after which a pod without a node gives up its place. */
-    private static final Duration PENDING_TIME = Duration.ofMinutes(5);
-
     private final VirtualFederation federation;
+    private final Map<ResourceKey, Instant> wipes = new HashMap<>();
     private final Set<String> fullyPreemptible = new HashSet<>();
     private final Map<ClusterName, ResourceVector> peakAllocatable = new HashMap<>();
     private int decisions;
@@ -80,8 +79,7 @@ final class PlacementChecks {
         if (current.spec().replicas() > 0
                 && replicas(current) == 0
                 && !fullyPreemptible.contains(current.spec().workload().name())
-                && previous.filter(old -> replicas(old) > 0).isPresent()
-                && !fitsOnNoNode(current.spec().workload().name())) {
+                && previous.filter(old -> replicas(old) > 0).isPresent()) {
             report(current.key() + " lost its last copy: " + current.status().reason());
         }
         for (ClusterReplicas share : current.spec().clusters()) {
@@ -116,7 +114,10 @@ final class PlacementChecks {
                         .flatMap(other -> other.get(key).stream())
                         .anyMatch(PlacementChecks::keepsAReadyPod);
         UserIntent intent = federation.intent;
+        Instant lastProbe =
+                federation.clock.instant().minus(MembersOptions.DEFAULTS.probeInterval());
         if (!isServed
+                && wipes.getOrDefault(key, Instant.MIN).isBefore(lastProbe)
                 && !intent.askedSince(
                         intent.calmTime().minus(PROPAGATION_TIME),
                         key,
@@ -128,21 +129,22 @@ final class PlacementChecks {
     }
 
     /** Returns true if no pod of a workload has a node, and one has waited too long for it. */
-    private boolean fitsOnNoNode(String workload) {
-        List<Document> pods =
-                federation.members.stream()
-                        .flatMap(member -> member.list(ResourceType.PODS).stream())
-                        .map(StoredObject::content)
-                        .filter(pod -> pod.text("metadata", "labels", "app").equals(workload))
-                        .toList();
-        Instant limit = federation.clock.instant().minus(PENDING_TIME);
-        return pods.stream().noneMatch(pod -> pod.has("spec", "nodeName"))
-                && pods.stream().anyMatch(pod -> !pod.createdAt().orElseThrow().isAfter(limit));
-    }
-
     private static boolean keepsAReadyPod(StoredObject copy) {
         return Manifests.replicasOf(copy.content()) > 0
                 && copy.content().at("status", "readyReplicas").asInt() > 0;
+    }
+
+    /**
+     * Deletes a member's Deployments. Until the next probe, no leader can know that their pods are
+     * gone.
+     */
+    void wipe(VirtualMember member) {
+        for (StoredObject copy : member.list(ResourceType.DEPLOYMENTS)) {
+            if (keepsAReadyPod(copy)) {
+                wipes.put(copy.key(), federation.clock.instant());
+            }
+            member.delete(copy.key());
+        }
     }
 
     void recordNodes(VirtualMember member) {
@@ -246,6 +248,26 @@ final class PlacementChecks {
     }
 
     /**
+     * Returns the requests of the assigned replicas, except those that are refused and reported as
+     * unplaced.
+     */
+    static ResourceVector reservation(Placement placement, ClusterName cluster) {
+        int share = replicasOn(placement, cluster);
+        int accepted =
+                placement.status().clusters().stream()
+                        .filter(status -> status.cluster().equals(cluster))
+                        .flatMap(status -> status.refusal().stream())
+                        .mapToInt(PodRefusal::accepted)
+                        .findFirst()
+                        .orElse(share);
+        return placement
+                .spec()
+                .reservedOn(cluster)
+                .dividedBy(Math.max(1, share))
+                .times(Math.clamp(accepted, share - placement.status().unplaced(), share));
+    }
+
+    /**
      * Returns the capacity that a placement occupies in a cluster: the larger of its reservation
      * and its pods' reported usage, since pods can outlive the reservation.
      */
@@ -256,7 +278,7 @@ final class PlacementChecks {
                         .map(Placement.ClusterStatus::observed)
                         .findFirst()
                         .orElse(ResourceVector.ZERO);
-        return placement.spec().reservedOn(cluster).max(observed);
+        return reservation(placement, cluster).max(observed);
     }
 
     private static int replicas(Placement placement) {

@@ -79,7 +79,7 @@ final class PlacementConvergence {
         for (VirtualMember member : federation.members) {
             ResourceVector reserved = ResourceVector.ZERO;
             for (Placement placement : state.placements()) {
-                reserved = reserved.plus(placement.spec().reservedOn(member.name));
+                reserved = reserved.plus(PlacementChecks.reservation(placement, member.name));
             }
             ResourceVector peak = federation.placements.peakAllocatable(member.name);
             String exceededResource = reserved.firstInsufficientResource(peak);

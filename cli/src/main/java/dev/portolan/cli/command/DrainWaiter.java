@@ -143,6 +143,9 @@ final class DrainWaiter {
                     .orElseThrow()
                     .message();
         }
+        if (placement.workload().isCronJob() && !isAssigned(placement)) {
+            return "assigned elsewhere; waits for its runs to end";
+        }
         return isAssigned(placement)
                 ? placement.status().reason()
                 : "assigned elsewhere, but " + cluster + " has not reported that its pods are gone";

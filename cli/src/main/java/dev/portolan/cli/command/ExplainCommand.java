@@ -7,6 +7,7 @@ import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.cli.report.DecisionDetails;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -110,8 +111,10 @@ public final class ExplainCommand implements Callable<Integer> {
                     DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
             if (original.isEmpty()) {
                 printPartialReportNote(
-                        "the retained history no longer includes revision "
-                                + placement.spec().basedOn());
+                        placement.status().refusals().containsKey(PlacementVerdict.NOT_ITS_TURN)
+                                ? "the line of waiting Jobs has no history"
+                                : "the retained history no longer includes revision "
+                                        + placement.spec().basedOn());
             }
             Optional<DecisionDetails> current =
                     revision == 0

@@ -85,8 +85,8 @@ record FederationStatus(
                 importedServices,
                 Streams.concat(
                                 members.stream().flatMap(FederationStatus::problems),
-                                unhealthy.stream(),
-                                placements.stream().flatMap(FederationStatus::hiddenProblems))
+                                placements.stream().flatMap(FederationStatus::hiddenProblems),
+                                unhealthy.stream())
                         .toList());
     }
 

@@ -26,7 +26,10 @@ import java.util.Optional;
  * @param verdicts each cluster's scores, or the filter that rejected it
  */
 public record DecisionDetails(
-        Revision basedOn, List<ClusterReplicas> clusters, List<PlacementVerdict> verdicts) {
+        Revision basedOn,
+        String reason,
+        List<ClusterReplicas> clusters,
+        List<PlacementVerdict> verdicts) {
     public DecisionDetails {
         clusters = List.copyOf(clusters);
         verdicts = List.copyOf(verdicts);
@@ -81,6 +84,7 @@ public record DecisionDetails(
     public static DecisionDetails of(PlacementDecision decision) {
         return new DecisionDetails(
                 new Revision(decision.getBasedOn()),
+                decision.getReason(),
                 toClusterReplicas(decision.getClustersList()),
                 decision.getVerdictsList().stream().map(DecisionDetails::toVerdict).toList());
     }

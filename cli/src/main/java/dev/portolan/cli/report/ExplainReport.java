@@ -106,8 +106,10 @@ public final class ExplainReport {
             VerdictTable table) {
         String currentScores = table.format(current.verdicts());
         if (Set.copyOf(current.clusters()).equals(Set.copyOf(spec.clusters()))) {
-            return "  now      unchanged; scores at revision %s:\n\n%s"
-                    .formatted(current.basedOn(), currentScores);
+            boolean waits = ClusterReplicas.total(spec.clusters()) < spec.replicas();
+            return (waits ? WrappedText.of("  waits    ", current.reason()) : "")
+                    + "  now      unchanged; scores at revision %s:\n\n%s"
+                            .formatted(current.basedOn(), currentScores);
         }
         return WrappedText.of(
                         "  now      ",

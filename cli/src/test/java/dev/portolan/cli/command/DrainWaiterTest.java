@@ -27,7 +27,7 @@ class DrainWaiterTest implements DrainWaiter.Source {
 
     private List<Placement> placements = Collections.nCopies(100, WEB);
     private int expensiveRequests;
-    private DecisionDetails decision = new DecisionDetails(Revision.ZERO, List.of(), List.of());
+    private DecisionDetails decision = new DecisionDetails(Revision.ZERO, "", List.of(), List.of());
 
     @Test
     void aMinuteOfWaitingCostsLittleAndItsEndIsSeenAtOnce() throws InterruptedException {
@@ -47,7 +47,7 @@ class DrainWaiterTest implements DrainWaiter.Source {
         var score = new PlacementVerdict.Score("stability", 100, 1, "");
         var verdict =
                 new PlacementVerdict(WEB.members().getFirst(), 1, 1, 100, List.of(score), "", "");
-        decision = new DecisionDetails(Revision.ZERO, WEB.spec().clusters(), List.of(verdict));
+        decision = new DecisionDetails(Revision.ZERO, "", WEB.spec().clusters(), List.of(verdict));
         var waiter = new DrainWaiter("fra", 600);
         var out = new PrintWriter(new StringWriter());
 

@@ -75,6 +75,7 @@ class ExplainReportTest {
         DecisionDetails current =
                 new DecisionDetails(
                         new Revision(40),
+                        "",
                         List.of(new ClusterReplicas(FRA, 2)),
                         List.of(verdict(FRA, "17.1 ms to redis")));
 
@@ -104,6 +105,7 @@ class ExplainReportTest {
         DecisionDetails current =
                 new DecisionDetails(
                         new Revision(40),
+                        "",
                         List.of(new ClusterReplicas(TYO, 2)),
                         List.of(verdict(TYO, "0.0 ms to redis, which has moved")));
 
@@ -190,7 +192,7 @@ class ExplainReportTest {
                 ExplainReport.of(
                         placement(verdicts, List.of(earlier, earlier)),
                         Optional.empty(),
-                        Optional.of(new DecisionDetails(new Revision(40), clusters, verdicts)),
+                        Optional.of(new DecisionDetails(new Revision(40), "", clusters, verdicts)),
                         table);
 
         assertThat(report.lines()).allMatch(line -> line.length() <= 120);

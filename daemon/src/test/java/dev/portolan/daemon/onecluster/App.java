@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 
-/** One version of a Deployment or a StatefulSet. The limits are as a manifest has them. */
+/**
+ * One version of a workload. The limits are as a manifest has them.
+ *
+ * @param podFields further fields of the pod in YAML's flow style, each followed by a comma
+ * @param containerFields the same for its container
+ */
 record App(
         String kind,
         String name,
@@ -13,25 +18,94 @@ record App(
         String maxSurge,
         int gpus,
         String priorityClass,
-        String image) {
+        String image,
+        String podFields,
+        String containerFields) {
+    /** The name of the pod that tests whether a cluster has room. It never starts. */
+    static final String PROBE = "probe";
+
     static App deployment(String name, int replicas, String maxUnavailable, String maxSurge) {
-        return new App("Deployment", name, replicas, maxUnavailable, maxSurge, 0, "", "app:0");
+        return new App(
+                "Deployment", name, replicas, maxUnavailable, maxSurge, 0, "", "app:0", "", "");
     }
 
     static App statefulSet(String name, int replicas) {
-        return new App("StatefulSet", name, replicas, "1", "0", 0, "", "app:0");
+        return of("StatefulSet", name, replicas);
+    }
+
+    static App of(String kind, String name, int replicas) {
+        return new App(kind, name, replicas, "1", "0", 0, "", "app:0", "", "");
     }
 
     App withGpus(int count, String priority) {
-        return new App(kind, name, replicas, maxUnavailable, maxSurge, count, priority, image);
+        return new App(
+                kind,
+                name,
+                replicas,
+                maxUnavailable,
+                maxSurge,
+                count,
+                priority,
+                image,
+                podFields,
+                containerFields);
     }
 
     App withImage(String next) {
-        return new App(kind, name, replicas, maxUnavailable, maxSurge, gpus, priorityClass, next);
+        return new App(
+                kind,
+                name,
+                replicas,
+                maxUnavailable,
+                maxSurge,
+                gpus,
+                priorityClass,
+                next,
+                podFields,
+                containerFields);
     }
 
     App withReplicas(int count) {
-        return new App(kind, name, count, maxUnavailable, maxSurge, gpus, priorityClass, image);
+        return new App(
+                kind,
+                name,
+                count,
+                maxUnavailable,
+                maxSurge,
+                gpus,
+                priorityClass,
+                image,
+                podFields,
+                containerFields);
+    }
+
+    App withFields(String ofPod, String ofContainer) {
+        return new App(
+                kind,
+                name,
+                replicas,
+                maxUnavailable,
+                maxSurge,
+                gpus,
+                priorityClass,
+                image,
+                ofPod,
+                ofContainer);
+    }
+
+    /** Returns the version that shares no host with some applications, separated by commas. */
+    App avoiding(String apps) {
+        return withHostTerm("podAntiAffinity", apps);
+    }
+
+    App withHostTerm(String affinity, String apps) {
+        return withFields(
+                """
+                affinity: {%s: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, \
+                labelSelector: {matchExpressions: [{key: app, operator: In, values: [%s]}]}}]}},\
+                """
+                        .formatted(affinity, apps),
+                "");
     }
 
     boolean isDeployment() {
@@ -57,31 +131,56 @@ record App(
     }
 
     String manifest() {
-        String strategy =
-                isDeployment()
-                        ? "strategy: {rollingUpdate: {maxUnavailable: %s, maxSurge: %s}}"
-                                .formatted(maxUnavailable, maxSurge)
-                        : "";
+        String labels = "{app: %s, owned: \"true\"}".formatted(name);
+        String template =
+                "template: {metadata: {labels: %s}, spec: %s}"
+                        .formatted(labels, podSpec(priorityClass));
+        String scaled =
+                "replicas: %d, selector: {matchLabels: %s}, %s"
+                        .formatted(replicas, labels, template);
+        String job =
+                "parallelism: %1$d, completions: %1$d, backoffLimit: 99, %2$s"
+                        .formatted(replicas, template);
+        return switch (kind) {
+            case "Deployment" ->
+                    object(
+                            "apps/v1",
+                            scaled
+                                    + ", strategy: {rollingUpdate: {maxUnavailable: %s, maxSurge: %s}}"
+                                            .formatted(maxUnavailable, maxSurge));
+            case "ReplicationController" ->
+                    object("v1", "replicas: %d, %s".formatted(replicas, template));
+            case "Job" -> object("batch/v1", job);
+            case "CronJob" ->
+                    object(
+                            "batch/v1",
+                            "schedule: '* * * * *', concurrencyPolicy: Forbid, jobTemplate: {spec: {%s}}"
+                                    .formatted(job));
+            default -> object("apps/v1", scaled);
+        };
+    }
+
+    /** Returns one more pod, which no controller adopts, and which preempts nothing. */
+    String probe() {
+        return "apiVersion: v1\nkind: Pod\nmetadata: {name: %s, labels: {app: %s}}\nspec: %s"
+                .formatted(PROBE, name, podSpec(""));
+    }
+
+    private String object(String apiVersion, String spec) {
+        return "apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec: {%s}"
+                .formatted(apiVersion, kind, name, spec);
+    }
+
+    private String podSpec(String priority) {
         return """
-        apiVersion: apps/v1
-        kind: %1$s
-        metadata: {name: %2$s}
-        spec:
-          replicas: %3$d
-          selector: {matchLabels: {app: %2$s}}
-          %4$s
-          template:
-            metadata: {labels: {app: %2$s}}
-            spec:
-              priorityClassName: "%5$s"
-              containers: [{name: main, image: "%6$s", resources: {limits: {%7$s: "%8$d"}}}]
+        {%s restartPolicy: %s, priorityClassName: "%s", \
+        containers: [{%s name: main, image: "%s", resources: {limits: {%s: "%d"}}}]}\
         """
                 .formatted(
-                        kind,
-                        name,
-                        replicas,
-                        strategy,
-                        priorityClass,
+                        podFields,
+                        kind.endsWith("Job") ? "Never" : "Always",
+                        priority,
+                        containerFields,
                         image,
                         ControlPlane.GPU,
                         gpus);

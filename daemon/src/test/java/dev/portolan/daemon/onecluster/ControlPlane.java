@@ -9,6 +9,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +38,8 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                 .ignoreExceptions()
                 .until(() -> client.raw("/api/v1/namespaces/default") != null);
         server.startControllers(
-                "deployment,replicaset,statefulset,garbagecollector,serviceaccount");
+                "deployment,replicaset,replicationcontroller,statefulset,job,cronjob,"
+                        + "resource-claim-controller,garbagecollector,serviceaccount");
         server.startScheduler();
         lifecycle.add("kubelet", new StandInKubelet(client, ledger));
         return new ControlPlane(kubeconfig, client);
@@ -57,7 +61,57 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                         .formatted(name, GPU, gpus));
     }
 
+    /** Changes a node, if this cluster has it. */
+    void patchNode(String name, String patch) {
+        var node = client.nodes().withName(name);
+        if (node.get() != null) {
+            node.patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+        }
+    }
+
+    /** Asks admission and kube-scheduler whether they would take a further pod. */
+    boolean takes(String manifest) {
+        var probe =
+                client.pods()
+                        .inNamespace("default")
+                        .resource(
+                                client.getKubernetesSerialization().unmarshal(manifest, Pod.class));
+        try {
+            probe.create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == 403) {
+                return false;
+            }
+            throw e;
+        }
+        Pod judged =
+                await().atMost(Duration.ofSeconds(30))
+                        .pollInterval(Duration.ofMillis(50))
+                        .until(
+                                probe::get,
+                                pod -> pod == null || !pod.getStatus().getConditions().isEmpty());
+        probe.withGracePeriod(0).delete();
+        return judged == null || judged.getSpec().getNodeName() != null;
+    }
+
     List<Pod> pods() {
         return client.pods().inAnyNamespace().list().getItems();
+    }
+
+    /** Lets the running pods of an application succeed. */
+    void finish(String app) {
+        for (Pod pod :
+                client.pods()
+                        .inAnyNamespace()
+                        .withLabel("app", app)
+                        .withField("status.phase", "Running")
+                        .list()
+                        .getItems()) {
+            client.resource(pod)
+                    .subresource("status")
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            "{\"status\": {\"phase\": \"Succeeded\", \"conditions\": []}}");
+        }
     }
 }

@@ -2,7 +2,11 @@ package dev.portolan.daemon.onecluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
+
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.simulation.Seeds;
 
 import org.junit.jupiter.api.AutoClose;
@@ -12,16 +16,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Tests that divided workloads behave as on one cluster that has all the nodes. Every assertion is
- * made of both. {@code -Dportolan.seeds=300} plays 300 histories.
+ * Tests that divided workloads behave as on one cluster that has all the nodes. Assertions are made
+ * of both, unless they concern members. {@code -Dportolan.seeds=300} plays 300 histories.
  */
 @Tag("long")
 @Timeout(600)
@@ -35,6 +43,17 @@ class OneBigClusterIT {
     @BeforeAll
     static void start() throws Exception {
         oracle = new OneClusterOracle(directory);
+        oracle.addPriorityClass("urgent");
+        oracle.installInClusters(
+                """
+                apiVersion: node.k8s.io/v1
+                kind: RuntimeClass
+                metadata: {name: sandbox}
+                handler: sandbox
+                overhead: {podFixed: {cpu: 3}}
+                scheduling: {nodeSelector: {disk: ssd}, tolerations: [{key: special, operator: Exists}]}
+                """,
+                admission -> !admission.runtimeClasses().orElse(Map.of()).isEmpty());
     }
 
     @ParameterizedTest
@@ -77,13 +96,6 @@ class OneBigClusterIT {
 
     @Test
     void aHighPriorityPreemptsWhenAllGpusAreBusy() {
-        oracle.install(
-                """
-                apiVersion: scheduling.k8s.io/v1
-                kind: PriorityClass
-                metadata: {name: urgent}
-                value: 1000
-                """);
         startWith(
                 List.of(List.of(0), List.of(0), List.of(2, 2)),
                 App.deployment("low", 4, "1", "0").withGpus(1, ""));
@@ -91,6 +103,251 @@ class OneBigClusterIT {
         rollOut(App.deployment("high", 1, "1", "0").withGpus(2, "urgent"));
 
         oracle.eventually(side -> assertThat(side.pods().ready("low")).isEqualTo(2));
+    }
+
+    @Test
+    void anUpdateThatMayStopNoPodUsesTheRoomOfAnotherMember() {
+        oracle.reset(List.of(List.of(2), List.of(1), List.of(0)));
+        oracle.prefer("alpha", "beta");
+        App web = App.deployment("web", 2, "25%", "25%").withGpus(1, "");
+        rollOut(web);
+        oracle.startRound();
+
+        rollOut(web.withImage("app:2"));
+
+        oracle.check(side -> assertThat(side.pods().fewestReady("web")).isEqualTo(2));
+    }
+
+    @Test
+    void nothingIsEvictedInAMemberThatLacksThePriorityClass() {
+        oracle.addPriorityClass("rare");
+        oracle.member("alpha")
+                .client()
+                .scheduling()
+                .v1()
+                .priorityClasses()
+                .withName("rare")
+                .delete();
+        startWith(
+                List.of(List.of(1), List.of(0), List.of(0)),
+                App.of("Deployment", "low", 1).withGpus(1, ""));
+        App high = App.of("Deployment", "high", 1).withGpus(1, "rare");
+
+        oracle.apply(high.manifest());
+        oracle.awaitStandstill();
+
+        assertThat(oracle.federated().pods().stopped("low")).isEmpty();
+        assertThat(oracle.placementOf(high).status().refusals()).containsEntry("pod-class", 1);
+    }
+
+    @Test
+    void nothingIsEvictedForAPodThatIsLargerThanEveryNode() {
+        startWith(
+                List.of(List.of(1, 1), List.of(0), List.of(0)),
+                App.of("Deployment", "low", 2).withGpus(1, ""));
+
+        oracle.apply(App.of("Deployment", "high", 1).withGpus(2, "urgent").manifest());
+        oracle.awaitStandstill();
+
+        oracle.check(side -> assertThat(side.pods().stopped("low")).isEmpty());
+    }
+
+    @Test
+    void theVictimReturnsIfThePreemptorDoesNotStart() {
+        App low = App.of("Deployment", "low", 1).withGpus(1, "");
+        startWith(List.of(List.of(1), List.of(0), List.of(0)), low);
+
+        oracle.apply(
+                App.of("Deployment", "high", 1)
+                        .withGpus(1, "urgent")
+                        .withHostTerm("podAffinity", "absent")
+                        .manifest());
+        oracle.awaitStandstill();
+        oracle.eventually(low::assertRolledOut);
+        oracle.awaitStandstill();
+
+        oracle.check(side -> assertThat(side.pods().stopped("low")).hasSizeLessThan(2));
+    }
+
+    @Test
+    void oneReplicaForEachHostSpreadsAtOnce() {
+        oracle.reset(List.of(List.of(0), List.of(0, 0), List.of(0)));
+        oracle.prefer("alpha", "beta", "gamma");
+        App web = App.of("Deployment", "web", 4).avoiding("web");
+
+        rollOut(web);
+
+        assertThat(oracle.decisions(web)).isOne();
+    }
+
+    @Test
+    void theDefaultsOfALimitRangeCount() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha", "beta");
+        oracle.defaultMemory("13Gi");
+        App plain = App.of("Deployment", "plain", 2);
+
+        rollOut(plain);
+
+        assertThat(oracle.decisions(plain)).isOne();
+    }
+
+    /** One cluster has no gangs, and may deadlock. */
+    @Test
+    void twoGangsThatExcludeEachOtherRunInTurn() {
+        oracle.reset(List.of(List.of(0), List.of(0), List.of(0, 0)));
+        oracle.divide(ReplicaRule.Division.Even);
+        PodLedger pods = oracle.federated().pods();
+        List.of("one", "two")
+                .forEach(name ->
+                        oracle.apply(App.of("Job", name, 2).avoiding("one, two").manifest()));
+
+        oracle.eventually(_ -> assertThat(pods.ready("one")).isEqualTo(2));
+        assertThat(oracle.member("gamma").pods()).hasSize(2);
+        oracle.finish("one");
+        oracle.eventually(_ -> assertThat(pods.ready("two")).isEqualTo(2));
+    }
+
+    @Test
+    void thePodsOfADrainedNodeMoveAtOnceAndReturnWithIt() {
+        oracle.reset(List.of(List.of(0), List.of(2), List.of(0, 2)));
+        oracle.prefer("gamma", "beta");
+        App web = App.of("Deployment", "web", 2).withGpus(1, "");
+        rollOut(web);
+
+        Stopwatch outage = Stopwatch.createStarted();
+        oracle.drain("gamma-1");
+        oracle.eventually(_ -> assertThat(oracle.member("beta").pods()).hasSize(2));
+        assertThat(outage.elapsed()).isLessThan(Duration.ofSeconds(15));
+        oracle.eventually(web::assertRolledOut);
+
+        oracle.uncordon("gamma-1");
+        oracle.eventually(_ -> assertThat(oracle.member("beta").pods()).isEmpty());
+    }
+
+    @Test
+    void theRunOfACronJobThatMovesFinishesBeforeTheNextStarts() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("gamma");
+        oracle.apply(App.of("CronJob", "backup", 1).manifest());
+        oracle.eventually(side -> assertThat(side.pods().ready("backup")).isOne());
+        oracle.startRound();
+
+        oracle.prefer("alpha");
+        oracle.eventually(_ -> assertThat(suspensions("gamma")).containsExactly(true));
+        oracle.awaitStandstill();
+        assertThat(suspensions("alpha")).isEmpty();
+        oracle.check(side -> assertThat(side.pods().stopped("backup")).isEmpty());
+
+        oracle.prefer("gamma");
+        oracle.eventually(_ -> assertThat(suspensions("gamma")).containsExactly(false));
+        oracle.prefer("alpha");
+        oracle.eventually(_ -> assertThat(suspensions("gamma")).containsExactly(true));
+        oracle.finish("backup");
+        oracle.eventually(_ -> assertThat(suspensions("alpha")).containsExactly(false));
+        oracle.eventually(_ -> assertThat(suspensions("gamma")).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CronJob, * * * * *, 0 0 29 2 *", "Job, backoffLimit: 99, suspend: true"})
+    void anIdleWorkloadHoldsNoGpu(String kind, String busy, String idle) {
+        oracle.reset(List.of(List.of(1), List.of(0), List.of(0)));
+        oracle.divide(ReplicaRule.Division.Even);
+        App later = App.of(kind, "later", 1).withGpus(1, "");
+        oracle.apply(later.manifest().replace(busy, idle));
+
+        rollOut(App.of("Deployment", "web", 1).withGpus(1, ""));
+
+        assertThat(oracle.placementOf(later).members()).hasSize(1);
+    }
+
+    @Test
+    void claimsGoWhereTheirSelectorsFindFreeDevices() {
+        oracle.addDevices("alpha", "16Gi");
+        oracle.addDevices("beta", "80Gi");
+        oracle.addDevices("gamma", "40Gi");
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha", "beta", "gamma");
+        oracle.apply(
+                """
+                apiVersion: resource.k8s.io/v1
+                kind: ResourceClaimTemplate
+                metadata: {name: large}
+                spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, selectors: [
+                  {cel: {expression: "device.capacity['gpu.example.com'].memory.compareTo(quantity('40Gi')) >= 0"}}]}}]}}}
+                """);
+        String claim = "resourceClaims: [{name: gpu, resourceClaimTemplateName: large}],";
+        App first = App.of("Deployment", "first", 3).withFields(claim, "");
+        App second = App.of("Deployment", "second", 2).withFields(claim, "");
+
+        rollOut(first);
+        oracle.apply(second.manifest());
+        oracle.eventually(side -> assertThat(side.pods().ready("second")).isOne());
+        assertThat(oracle.decisions(first)).isOne();
+        assertThat(oracle.placementOf(second).members()).hasToString("[gamma]");
+
+        rollOut(first.withReplicas(2));
+        oracle.eventually(second::assertRolledOut);
+    }
+
+    @Test
+    void aJobSetRunsOnceWhereAllItsPartsFit() throws IOException {
+        oracle.reset(List.of(List.of(3, 1), List.of(2, 2), List.of(4)));
+        oracle.prefer("alpha", "beta");
+        oracle.control()
+                .apply(
+                        Namespace.NONE,
+                        Files.readString(ShippedInterpretersTest.FILE)
+                                + """
+                                ---
+                                apiVersion: apiextensions.k8s.io/v1
+                                kind: CustomResourceDefinition
+                                metadata: {name: jobsets.jobset.x-k8s.io}
+                                spec: {group: jobset.x-k8s.io, scope: Namespaced, names: {kind: JobSet, plural: jobsets}, versions: [
+                                  {name: v1alpha2, served: true, storage: true, subresources: {status: {}},
+                                   schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}
+                                """);
+        oracle.control()
+                .apply(
+                        Namespace.of("default"),
+                        """
+                        apiVersion: jobset.x-k8s.io/v1alpha2
+                        kind: JobSet
+                        metadata: {name: train}
+                        spec: {replicatedJobs: [%1$s, %1$s]}
+                        """
+                                .formatted(
+                                        "{template: {spec: {template: {spec: {containers:"
+                                                + " [{resources: {limits: {example.com/gpu:"
+                                                + " 2}}}]}}}}}"));
+        String path = "/apis/jobset.x-k8s.io/v1alpha2/namespaces/default/jobsets/train";
+        var beta = oracle.member("beta").client();
+        oracle.eventually(_ -> assertThat(beta.raw(path)).isNotNull());
+        oracle.awaitStandstill();
+        oracle.prefer("gamma", "beta");
+        oracle.awaitStandstill();
+
+        beta.raw(
+                path + "/status",
+                "PUT",
+                Document.parse(beta.raw(path))
+                        .edit(root ->
+                                root.withArray("/status/conditions")
+                                        .addObject()
+                                        .put("type", "Completed")
+                                        .put("status", "True"))
+                        .toJson());
+
+        rollOut(App.of("Deployment", "web", 8).withGpus(1, ""));
+        assertThat(List.of(beta, oracle.federated().api()))
+                .allSatisfy(api -> assertThat(api.raw(path)).contains("Completed"));
+        assertThat(oracle.member("gamma").client().raw(path)).isNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noPodOfRandomWorkloadsWaitsWhileANodeCouldTakeIt(long seed) {
+        new CapacityHistory(oracle, seed).play();
     }
 
     @ParameterizedTest
@@ -113,5 +370,20 @@ class OneBigClusterIT {
     private static void rollOut(App app) {
         oracle.apply(app.manifest());
         oracle.eventually(app::assertRolledOut);
+    }
+
+    private static List<Boolean> suspensions(String member) {
+        return oracle
+                .member(member)
+                .client()
+                .batch()
+                .v1()
+                .cronjobs()
+                .inAnyNamespace()
+                .list()
+                .getItems()
+                .stream()
+                .map(cronJob -> cronJob.getSpec().getSuspend())
+                .toList();
     }
 }

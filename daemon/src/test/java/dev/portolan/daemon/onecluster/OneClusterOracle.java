@@ -9,6 +9,8 @@ import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.cluster.PodAdmission;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,7 +42,7 @@ import java.util.stream.Stream;
 final class OneClusterOracle implements AutoCloseable {
     static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int NETWORK_OCTET = 166;
     private static final Namespace DEFAULT = Namespace.of("default");
 
@@ -52,7 +55,7 @@ final class OneClusterOracle implements AutoCloseable {
     private final List<Side> sides;
 
     /** The API that a user calls, and the pods behind it. */
-    record Side(String name, KubernetesClient api, PodLedger pods) {
+    record Side(String name, KubernetesClient api, PodLedger pods, List<ControlPlane> clusters) {
         /** Returns true if {@code kubectl rollout status} would end. */
         boolean hasRolledOut(String kind, String app) {
             Document workload =
@@ -94,8 +97,12 @@ final class OneClusterOracle implements AutoCloseable {
                             ControlPlane.connect(Files.readString(federation.kubeconfig())));
             sides =
                     List.of(
-                            new Side("one cluster", reference.client(), single),
-                            new Side("the federation", control, federated));
+                            new Side("one cluster", reference.client(), single, List.of(reference)),
+                            new Side(
+                                    "the federation",
+                                    control,
+                                    federated,
+                                    List.copyOf(members.values())));
         } catch (Exception e) {
             lifecycle.close();
             throw e;
@@ -130,10 +137,14 @@ final class OneClusterOracle implements AutoCloseable {
         for (Side side : sides) {
             side.api().apps().deployments().inNamespace(DEFAULT.name()).delete();
             side.api().apps().statefulSets().inNamespace(DEFAULT.name()).delete();
+            side.api().batch().v1().cronjobs().inNamespace(DEFAULT.name()).delete();
+            side.api().batch().v1().jobs().inNamespace(DEFAULT.name()).delete();
+            side.api().replicationControllers().inNamespace(DEFAULT.name()).delete();
         }
         for (ControlPlane cluster : clusters()) {
             await("all pods are gone").atMost(TIMEOUT).until(() -> cluster.pods().isEmpty());
             cluster.client().nodes().delete();
+            cluster.client().limitRanges().inNamespace(DEFAULT.name()).delete();
         }
         awaitNodes(0);
         for (int member = 0; member < MEMBERS.size(); member++) {
@@ -160,6 +171,16 @@ final class OneClusterOracle implements AutoCloseable {
 
     /** Divides all workloads among the members. */
     void divide(ReplicaRule.Division division) {
+        applyPolicy(division, List.of());
+    }
+
+    /** Fills some members one after the other. */
+    void prefer(String... order) {
+        applyPolicy(ReplicaRule.Division.Even, List.of(order));
+    }
+
+    private void applyPolicy(ReplicaRule.Division division, List<String> order) {
+        String group = "{name: %1$s, clusterAffinity: {clusterNames: [%1$s]}}";
         federation.apply(
                 DEFAULT,
                 """
@@ -167,10 +188,93 @@ final class OneClusterOracle implements AutoCloseable {
                 kind: PlacementPolicy
                 metadata: {name: all}
                 spec:
-                  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: apps/v1, kind: StatefulSet}]
+                  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: apps/v1, kind: StatefulSet},
+                    {apiVersion: v1, kind: ReplicationController}, {apiVersion: batch/v1, kind: Job}, {apiVersion: batch/v1, kind: CronJob},
+                    {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet}]
                   replicas: {mode: Divide, division: %s}
+                  clusterGroups: %s
                 """
-                        .formatted(division));
+                        .formatted(division, order.stream().map(group::formatted).toList()));
+    }
+
+    ControlPlane member(String name) {
+        return members.get(name);
+    }
+
+    Side federated() {
+        return sides.getLast();
+    }
+
+    void patchNode(String node, String patch) {
+        clusters().forEach(cluster -> cluster.patchNode(node, patch));
+    }
+
+    void drain(String node) {
+        patchNode(node, "{\"spec\": {\"unschedulable\": true}}");
+        clusters()
+                .forEach(cluster ->
+                        cluster.client()
+                                .pods()
+                                .inNamespace(DEFAULT.name())
+                                .withField("spec.nodeName", node)
+                                .delete());
+    }
+
+    /** Gives a node two devices of the class {@code gpu}. */
+    void addDevices(String member, String memory) {
+        String manifests =
+                """
+                apiVersion: resource.k8s.io/v1
+                kind: DeviceClass
+                metadata: {name: gpu}
+                spec: {selectors: [{cel: {expression: "device.driver == 'gpu.example.com'"}}]}
+                ---
+                apiVersion: resource.k8s.io/v1
+                kind: ResourceSlice
+                metadata: {name: %1$s}
+                spec:
+                  driver: gpu.example.com
+                  nodeName: %1$s-0
+                  pool: {name: %1$s, generation: 1, resourceSliceCount: 1}
+                  devices: [{name: a, capacity: {memory: {value: %2$s}}}, {name: b, capacity: {memory: {value: %2$s}}}]
+                """
+                        .formatted(member, memory);
+        List.of(reference, member(member))
+                .forEach(cluster -> cluster.client().resourceList(manifests).serverSideApply());
+    }
+
+    TestFederation control() {
+        return federation;
+    }
+
+    void uncordon(String node) {
+        patchNode(node, "{\"spec\": {\"unschedulable\": false}}");
+    }
+
+    void finish(String app) {
+        clusters().forEach(cluster -> cluster.finish(app));
+    }
+
+    /** Returns the number of different assignments that a workload has had, up to ten. */
+    int decisions(App app) {
+        return placementOf(app).status().history().size();
+    }
+
+    Placement placementOf(App app) {
+        return federation.client().list(ResourceType.PLACEMENTS, DEFAULT).stream()
+                .map(Placement::read)
+                .filter(placement -> placement.workload().name().equals(app.name()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Applies an object that only real clusters know, and waits until all members report it. */
+    void installInClusters(String manifest, Predicate<PodAdmission> isReported) {
+        clusters().forEach(cluster -> cluster.client().resource(manifest).serverSideApply());
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        federation.members().stream()
+                                .allMatch(member -> isReported.test(member.status().admission())));
     }
 
     void apply(String manifest) {
@@ -178,10 +282,24 @@ final class OneClusterOracle implements AutoCloseable {
                 side.api().resource(manifest).inNamespace(DEFAULT.name()).serverSideApply());
     }
 
-    /** Applies an object of an administrator, which every cluster needs. */
-    void install(String manifest) {
+    void addPriorityClass(String name) {
+        String manifest =
+                "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: %s}\nvalue: 1000"
+                        .formatted(name);
         federation.apply(Namespace.NONE, manifest);
-        clusters().forEach(cluster -> cluster.client().resource(manifest).serverSideApply());
+        installInClusters(manifest, admission -> admission.priorityClasses().contains(name));
+    }
+
+    void defaultMemory(String amount) {
+        installInClusters(
+                """
+                apiVersion: v1
+                kind: LimitRange
+                metadata: {name: defaults, namespace: default}
+                spec: {limits: [{type: Container, defaultRequest: {memory: %s}}]}
+                """
+                        .formatted(amount),
+                admission -> !admission.defaultRequests().isEmpty());
     }
 
     void startRound() {

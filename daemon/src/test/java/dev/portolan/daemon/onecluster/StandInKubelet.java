@@ -45,7 +45,7 @@ final class StandInKubelet implements ResourceEventHandler<Pod>, AutoCloseable {
 
     @Override
     public void onAdd(Pod pod) {
-        if (pod.getSpec().getNodeName() != null) {
+        if (pod.getSpec().getNodeName() != null && !pod.getMetadata().getName().equals(App.PROBE)) {
             after(Duration.ZERO, () -> sync(pod));
         }
     }
@@ -74,6 +74,8 @@ final class StandInKubelet implements ResourceEventHandler<Pod>, AutoCloseable {
                             0,
                             "preconditions",
                             Map.of("uid", pod.getMetadata().getUid())));
+        } else if (pod.getStatus().getPhase().equals("Succeeded")) {
+            stop(pod);
         } else if (admitted.add(pod.getMetadata().getUid())) {
             after(START_TIME, () -> start(pod));
         }

@@ -42,10 +42,11 @@ public final class CelEnvironment {
     private static final CelOptions OPTIONS =
             CelOptions.current().enableHeterogeneousNumericComparisons(true).build();
 
-    private static final CelEnvironment STANDARD = new CelEnvironment(false, Map.of(), Map.of());
+    private static final CelEnvironment STANDARD =
+            new CelEnvironment(Syntax.STANDARD, Map.of(), Map.of());
 
     private static final CelEnvironment KUBERNETES =
-            new CelEnvironment(true, Map.of(), Map.of())
+            new CelEnvironment(Syntax.KUBERNETES, Map.of(), Map.of())
                     .withFunctions(StringFunctions::addTo)
                     .withFunctions(ListFunctions::addTo)
                     .withFunctions(QuantityFunctions::addTo)
@@ -54,15 +55,21 @@ public final class CelEnvironment {
                     .withFunctions(FormatFunctions::addTo)
                     .withFunctions(SemverFunctions::addTo);
 
-    private final boolean extendedSyntax;
+    private enum Syntax {
+        STANDARD,
+        KUBERNETES,
+        WITH_BINDINGS
+    }
+
+    private final Syntax syntax;
     private final Map<String, ValueType> variables;
     private final Map<String, List<CelOverload>> functions;
 
     private CelEnvironment(
-            boolean extendedSyntax,
+            Syntax syntax,
             Map<String, ValueType> variables,
             Map<String, List<CelOverload>> functions) {
-        this.extendedSyntax = extendedSyntax;
+        this.syntax = syntax;
         this.variables = Map.copyOf(variables);
         this.functions = Map.copyOf(functions);
     }
@@ -77,6 +84,11 @@ public final class CelEnvironment {
         return KUBERNETES;
     }
 
+    /** Adds the macro {@code cel.bind} to the language of Kubernetes. */
+    CelEnvironment withBindings() {
+        return new CelEnvironment(Syntax.WITH_BINDINGS, variables, functions);
+    }
+
     /** Adds a variable of any type. */
     public CelEnvironment withVariable(String name) {
         return withVariable(name, ValueType.DYN);
@@ -85,13 +97,13 @@ public final class CelEnvironment {
     public CelEnvironment withVariable(String name, ValueType type) {
         var all = new HashMap<>(variables);
         all.put(name, type);
-        return new CelEnvironment(extendedSyntax, all, functions);
+        return new CelEnvironment(syntax, all, functions);
     }
 
     public CelEnvironment withFunctions(Consumer<CelLibrary> additions) {
         var library = new CelLibrary(functions);
         additions.accept(library);
-        return new CelEnvironment(extendedSyntax, variables, library.functions());
+        return new CelEnvironment(syntax, variables, library.functions());
     }
 
     /**
@@ -153,6 +165,7 @@ public final class CelEnvironment {
 
     private CelCompiler newCompiler() {
         var types = new DeclaredTypes();
+        boolean extendedSyntax = syntax != Syntax.STANDARD;
         CelCompilerBuilder builder =
                 CelCompilerFactory.standardCelCompilerBuilder()
                         .setOptions(
@@ -168,6 +181,9 @@ public final class CelEnvironment {
                     CelExtensions.optional(),
                     CelExtensions.comprehensions(),
                     CelExtensions.lists(CelListsExtensions.Function.SORT_BY));
+        }
+        if (syntax == Syntax.WITH_BINDINGS) {
+            builder.addLibraries(CelExtensions.bindings());
         }
         variables.forEach((name, type) -> builder.addVar(name, types.declare(type)));
         functions.forEach((name, overloads) ->

@@ -46,7 +46,7 @@ final class QuantityFunctions {
                 "Quantity.sub(int): Quantity", a -> new Amount(value(a, 0).subtract(value(a, 1))));
     }
 
-    private static Amount parse(String text) {
+    static Amount parse(String text) {
         BigDecimal value;
         try {
             value = Quantity.parse(text);

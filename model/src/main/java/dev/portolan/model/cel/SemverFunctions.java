@@ -45,15 +45,17 @@ final class SemverFunctions {
         library.add("Semver.patch(): int", a -> a.get(0, Version.class).patch());
     }
 
-    private static Version parse(CelOverload.Arguments a) {
-        if (a.text(0).length() > MAX_CHARACTERS) {
+    private static OpaqueValue parse(CelOverload.Arguments a) {
+        return parse(a.text(0), a.values().getLast().equals(true));
+    }
+
+    static OpaqueValue parse(String text, boolean isLoose) {
+        if (text.length() > MAX_CHARACTERS) {
             throw new CelException("a version has at most " + MAX_CHARACTERS + " characters");
         }
-        Matcher parts =
-                SYNTAX.matcher(
-                        a.values().getLast().equals(true) ? normalize(a.text(0)) : a.text(0));
+        Matcher parts = SYNTAX.matcher(isLoose ? normalize(text) : text);
         if (!parts.matches()) {
-            throw new CelException("\"" + a.text(0) + "\" is not a semantic version");
+            throw new CelException("\"" + text + "\" is not a semantic version");
         }
         return new Version(
                 Long.parseLong(parts.group(1)),

@@ -141,6 +141,7 @@ public record MemberCluster(
      * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen;
      *     see {@link #UNLISTED}
      * @param alerts the firing alerts, by the name of their policy
+     * @param devices absent if unknown
      */
     public record Status(
             List<Condition> conditions,
@@ -161,7 +162,9 @@ public record MemberCluster(
             List<String> appliedTypes,
             List<StrayCopy> strays,
             Map<String, List<String>> volumeClaims,
-            List<MemberAlert> alerts) {
+            List<MemberAlert> alerts,
+            PodAdmission admission,
+            Optional<DeviceCatalog> devices) {
         /**
          * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to
          * list.
@@ -187,6 +190,7 @@ public record MemberCluster(
             strays = List.copyOf(strays);
             volumeClaims = ImmutableCopy.of(volumeClaims);
             alerts = List.copyOf(alerts);
+            admission = admission == null ? PodAdmission.UNKNOWN : admission;
         }
 
         /** Returns the names of a namespace's bound claims, or only {@link #UNLISTED}. */
@@ -303,6 +307,16 @@ public record MemberCluster(
                 .map(List::of)
                 .or(() -> gatewayStatus().map(GatewayStatus::addresses))
                 .orElse(List.of());
+    }
+
+    /**
+     * Returns true if the managed gateway has started, and neither it nor anything else takes
+     * calls.
+     */
+    public boolean isBehindNat() {
+        return gatewayStatus().isPresent()
+                && managedGatewayAddresses().isEmpty()
+                && spec.serviceMesh().isEmpty();
     }
 
     /** Returns true if this member calls another through the managed gateways of both. */

@@ -79,4 +79,9 @@ public final class ObjectFields {
                                         && owner.path("apiVersion").asText().contains(".")))
                 .findFirst();
     }
+
+    /** Returns true if a node or pod has the condition {@code Ready=True}. */
+    public static boolean isReady(Document object) {
+        return conditionStatus(object, "Ready").equals("True");
+    }
 }

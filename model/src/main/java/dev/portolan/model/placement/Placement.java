@@ -19,7 +19,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -266,8 +265,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param observed the resources that the workload's pods use there
      * @param message the reason why the workload is not applied or not ready; otherwise empty
      * @param pending the number of unschedulable pods
-     * @param pendingSince the time at which the first of them became unschedulable
-     * @param refusal present if the cluster refuses to create pods, or did so recently
+     * @param idle the assigned replicas of a Job that need no pod, because it is suspended or
+     *     nearly done
+     * @param refusal present if the cluster refuses pods, or has done so
      * @param notApplied the reason why the object or a dependency is not applied; empty if there is
      *     no obstacle
      */
@@ -278,14 +278,17 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             ResourceVector observed,
             String message,
             int pending,
-            Optional<Instant> pendingSince,
+            int idle,
             Optional<PodRefusal> refusal,
             Optional<CopyProblem.Reason> notApplied) {
-        /** The time after which the replicas of unschedulable pods are rescheduled. */
-        public static final Duration PENDING_TIMEOUT = Duration.ofMinutes(5);
 
         public ClusterStatus {
             observed = observed == null ? ResourceVector.ZERO : observed;
+        }
+
+        public ClusterStatus withRefusal(Optional<PodRefusal> next) {
+            return new ClusterStatus(
+                    cluster, applied, ready, observed, message, pending, idle, next, notApplied);
         }
 
         /** Creates a status without pending or refused pods. */
@@ -302,16 +305,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     observed,
                     message,
                     0,
-                    Optional.empty(),
+                    0,
                     Optional.empty(),
                     Optional.empty());
-        }
-
-        /** Returns the time at which the pending pods are rescheduled; empty if there are none. */
-        public Optional<Instant> pendingDeadline() {
-            return pending == 0
-                    ? Optional.empty()
-                    : pendingSince.map(since -> since.plus(PENDING_TIMEOUT));
         }
     }
 
@@ -388,6 +384,36 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     /** Returns the key of the policy that made this decision; empty if the Placement names none. */
     public Optional<ResourceKey> policyKey() {
         return PlacementPolicy.keyOf(spec.policy());
+    }
+
+    /**
+     * Returns the replicas of a share that hold capacity. As on one cluster, those of an idle Job
+     * or CronJob hold none, nor do refused ones that no other member has taken. A quota counts them
+     * all.
+     */
+    public int holdingReplicas(ClusterReplicas share) {
+        boolean isCronJob = workload().isCronJob();
+        for (ClusterStatus report : status.clusters()) {
+            if (report.cluster().equals(share.cluster())) {
+                int refused =
+                        report.refusal()
+                                .map(refusal -> Math.max(0, share.replicas() - refusal.accepted()))
+                                .orElse(0);
+                int wanted =
+                        isCronJob
+                                ? 0
+                                : share.replicas()
+                                        - report.idle()
+                                        - Math.min(refused, status.unplaced());
+                return Math.clamp(Math.max(wanted, report.observed().pods()), 0, share.replicas());
+            }
+        }
+        return isCronJob ? 0 : share.replicas();
+    }
+
+    /** Returns the requests of the {@link #holdingReplicas}. */
+    public ResourceVector heldBy(ClusterReplicas share) {
+        return spec.requestOf(share).times(holdingReplicas(share));
     }
 
     /** Returns what the pods request beyond the reservation, for the clusters in which they do. */

@@ -30,6 +30,10 @@ import java.util.TreeMap;
  * @param permission the clusters that the policy's author may use
  * @param updatedMembers the clusters to which a staged rollout has given a version that has not yet
  *     passed all waves
+ * @param takenNodes the eligible nodes of each cluster from which other workloads' pods exclude
+ *     this one's
+ * @param awaited the clusters in which it is the turn of a Job that is ahead in line
+ * @param uncallable the clusters that take no calls, if the workload backs an exported Service
  */
 @RecordBuilder
 public record PlacementRequest(
@@ -42,7 +46,10 @@ public record PlacementRequest(
         Map<ClusterName, ResourceVector> freedByPreemption,
         ClaimLocations claims,
         PlacePermission permission,
-        Set<ClusterName> updatedMembers)
+        Set<ClusterName> updatedMembers,
+        Map<ClusterName, Integer> takenNodes,
+        Set<ClusterName> awaited,
+        Set<ClusterName> uncallable)
         implements PlacementRequestBuilder.With {
     public PlacementRequest {
         volumes = List.copyOf(volumes);
@@ -50,6 +57,9 @@ public record PlacementRequest(
         pluginResponses = List.copyOf(pluginResponses);
         freedByPreemption = Map.copyOf(freedByPreemption);
         updatedMembers = Set.copyOf(updatedMembers);
+        takenNodes = Map.copyOf(takenNodes);
+        awaited = Set.copyOf(awaited);
+        uncallable = Set.copyOf(uncallable);
     }
 
     /**

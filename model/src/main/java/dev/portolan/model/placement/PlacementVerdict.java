@@ -67,6 +67,9 @@ public record PlacementVerdict(
     /** The {@code refusedBy} of a cluster that has no free capacity for a pod. */
     public static final String FULL = "capacity";
 
+    /** The {@code refusedBy} of a cluster in which it is another Job's turn. */
+    public static final String NOT_ITS_TURN = "turn";
+
     private static final Set<String> DATA_LOCALITY_FILTERS = Set.of(NOT_PRIMARY, LACKS_VOLUMES);
 
     private static final Set<String> ROOM_FILTERS =

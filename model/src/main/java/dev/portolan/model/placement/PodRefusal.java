@@ -1,32 +1,42 @@
 package dev.portolan.model.placement;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A member cluster's refusal to create a workload's pods, for example by a ResourceQuota, pod
- * security admission, a LimitRange or a webhook. The scheduler caps the workload's replicas on that
- * member at the accepted number, and places the rest elsewhere.
+ * A member's refusal of a workload's pods: its admission does not create them, or its scheduler
+ * finds no node. The workload's replicas on that member are capped at the accepted number, and the
+ * rest are placed elsewhere. The cap holds until the pods change, or more nodes have room.
  *
- * @param accepted the number of pods that the member did create, which limits its share of the
- *     replicas
- * @param message the member's error message
+ * @param accepted the number of pods that the member did take
+ * @param message the message of the member
  * @param since the time at which the control cluster first saw the refusal
- * @param retryAt the time at which the limit is lifted; empty while the member is still assigned
- *     more pods
+ * @param movesAt the time from which the cap applies
+ * @param podDigest a digest of the member's pod template
+ * @param nodes the number of nodes that seemed to have room for a pod
+ * @param retryAt the time from which replicas that have no other place may try the member again;
+ *     empty until the refused ones have left
  */
-public record PodRefusal(int accepted, String message, Instant since, Optional<Instant> retryAt) {
+@RecordBuilder
+public record PodRefusal(
+        int accepted,
+        String message,
+        Instant since,
+        Instant movesAt,
+        String podDigest,
+        int nodes,
+        Optional<Instant> retryAt)
+        implements PodRefusalBuilder.With {
     /**
      * The time for which a refusal is ignored. Brief ones are normal, for example until a new
      * namespace has its ServiceAccount.
      */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /**
-     * The time for which the cap stays after the refused replicas have moved away, so that they do
-     * not return at once.
-     */
+    /** The time from the departure of the refused replicas to {@link #retryAt}. */
     public static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
     public PodRefusal {
@@ -34,10 +44,10 @@ public record PodRefusal(int accepted, String message, Instant since, Optional<I
             throw new IllegalArgumentException(
                     "a refusal needs the field since, and accepted must not be negative");
         }
+        movesAt = movesAt == null ? since.plus(GRACE_PERIOD) : movesAt;
     }
 
-    /** Returns the time from which the scheduler places the refused replicas elsewhere. */
-    public Instant movesAt() {
-        return since.plus(GRACE_PERIOD);
+    public boolean mayRetry(Instant now) {
+        return retryAt.filter(time -> !now.isBefore(time)).isPresent();
     }
 }

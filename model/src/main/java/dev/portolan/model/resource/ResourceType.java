@@ -37,6 +37,14 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType CONTROLLER_REVISIONS =
             new ResourceType("apps", "controllerrevisions");
     public static final ResourceType JOBS = new ResourceType("batch", "jobs");
+    public static final ResourceType DEVICE_CLASSES =
+            new ResourceType("resource.k8s.io", "deviceclasses");
+    public static final ResourceType RESOURCE_CLAIMS =
+            new ResourceType("resource.k8s.io", "resourceclaims");
+    public static final ResourceType RESOURCE_CLAIM_TEMPLATES =
+            new ResourceType("resource.k8s.io", "resourceclaimtemplates");
+    public static final ResourceType RESOURCE_SLICES =
+            new ResourceType("resource.k8s.io", "resourceslices");
     public static final ResourceType CRON_JOBS = new ResourceType("batch", "cronjobs");
     public static final ResourceType NETWORK_POLICIES =
             new ResourceType("networking.k8s.io", "networkpolicies");

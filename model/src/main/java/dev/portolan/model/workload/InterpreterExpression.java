@@ -19,10 +19,12 @@ import java.util.Optional;
  */
 enum InterpreterExpression {
     POD_TEMPLATE("spec.podTemplate", "map"),
+    PARTS("spec.parts", "list"),
     REQUESTS("spec.requests", "map"),
     DEPENDENCIES("spec.dependencies", "list"),
     READY_REPLICAS("spec.readyReplicas", "int"),
     HEALTHY("spec.healthy", "bool"),
+    FINISHED("spec.finished", "bool"),
     STATUS("spec.status", "map");
 
     static final String OBJECT = "object";
@@ -95,6 +97,8 @@ enum InterpreterExpression {
     private Optional<String> text(ResourceInterpreter.Spec spec) {
         return switch (this) {
             case POD_TEMPLATE -> spec.podTemplate();
+            case PARTS -> spec.parts();
+            case FINISHED -> spec.finished();
             case REQUESTS -> spec.requests();
             case DEPENDENCIES -> spec.dependencies();
             case READY_REPLICAS -> spec.readyReplicas();
@@ -106,9 +110,9 @@ enum InterpreterExpression {
     private boolean hasResultType(JsonNode result) {
         return switch (this) {
             case POD_TEMPLATE, REQUESTS, STATUS -> result.isObject();
-            case DEPENDENCIES -> result.isArray();
+            case PARTS, DEPENDENCIES -> result.isArray();
             case READY_REPLICAS -> result.isIntegralNumber();
-            case HEALTHY -> result.isBoolean();
+            case HEALTHY, FINISHED -> result.isBoolean();
         };
     }
 

@@ -55,9 +55,15 @@ public record JobOutcome(boolean failed, String reason, String message) {
                                 condition.path("message").asText()));
     }
 
-    /** Returns true if the object is a Job or a Pod that has completed or failed. */
+    /**
+     * Returns true if the object is a Job, a Pod or a {@link CustomRun} that has completed or
+     * failed.
+     */
     public static boolean isFinished(StoredObject object) {
-        return appliesTo(object.key().type()) && of(object.content()).isPresent();
+        ResourceType type = object.key().type();
+        return appliesTo(type)
+                ? of(object.content()).isPresent()
+                : type.group().contains(".") && CustomRun.of(object.content()).finished();
     }
 
     /**
@@ -93,7 +99,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
      */
     public static Optional<Instant> expiry(StoredObject object) {
         Document job = object.content();
-        if (!isFinished(object) || !job.has("spec", "ttlSecondsAfterFinished")) {
+        if (!appliesTo(object.key().type())
+                || !isFinished(object)
+                || !job.has("spec", "ttlSecondsAfterFinished")) {
             return Optional.empty();
         }
         try {

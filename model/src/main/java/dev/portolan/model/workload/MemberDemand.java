@@ -1,6 +1,8 @@
 package dev.portolan.model.workload;
 
+import dev.portolan.model.cluster.PodAdmission;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -17,16 +19,19 @@ import java.util.Set;
  * @param addedDependencies the objects that the copy refers to and the template does not
  * @param setsOrdinals whether the overrides number the pods of a StatefulSet
  * @param failure a sentence that names rule and member, if the overrides cannot be applied
+ * @param missing a device or class that the pods need, in words that follow "has no"
  */
 @RecordBuilder
 public record MemberDemand(
         int replicas,
         ResourceVector request,
         NodeConstraints nodeConstraints,
+        PodTraits traits,
         List<VolumeRequirement> volumes,
         List<ResourceKey> addedDependencies,
         boolean setsOrdinals,
-        Optional<String> failure)
+        Optional<String> failure,
+        Optional<String> missing)
         implements MemberDemandBuilder.With {
     public MemberDemand {
         volumes = List.copyOf(volumes);
@@ -39,9 +44,11 @@ public record MemberDemand(
                 workload.replicas(),
                 workload.request(),
                 workload.nodeConstraints(),
+                workload.traits(),
                 workload.volumes(),
                 List.of(),
                 /* setsOrdinals= */ false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -52,9 +59,11 @@ public record MemberDemand(
                 copy.replicas(),
                 copy.request(),
                 copy.nodeConstraints(),
+                copy.traits(),
                 copy.volumes(),
                 copy.dependencies().stream().filter(key -> !common.contains(key)).toList(),
                 /* setsOrdinals= */ false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -67,9 +76,27 @@ public record MemberDemand(
                 replicas,
                 request,
                 NodeConstraints.NONE,
+                PodTraits.NONE,
                 List.of(),
                 List.of(),
                 /* setsOrdinals= */ false,
-                Optional.of(failure));
+                Optional.of(failure),
+                Optional.empty());
+    }
+
+    /** Returns the pods as a member would create them. */
+    public MemberDemand admittedBy(PodAdmission admission, Namespace namespace) {
+        ResourceVector defaults = admission.defaultRequests().get(namespace.name());
+        ResourceVector filled =
+                defaults == null ? request : traits.unsetRequests().fill(request, defaults);
+        return admission
+                .runtimeClasses()
+                .map(known -> known.get(traits.runtimeClass()))
+                .map(runtime ->
+                        withRequest(filled.plus(runtime.overhead()))
+                                .withNodeConstraints(
+                                        nodeConstraints.and(
+                                                runtime.nodeSelector(), runtime.tolerations())))
+                .orElseGet(() -> withRequest(filled));
     }
 }

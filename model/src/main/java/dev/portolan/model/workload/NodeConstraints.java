@@ -2,14 +2,19 @@ package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.policy.Toleration;
+import dev.portolan.model.cluster.Toleration;
+import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Json;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,15 +28,24 @@ import java.util.stream.Stream;
  * @param affinityTerms the terms of the required node affinity, of which one must hold if there are
  *     any; an empty term matches no node
  * @param exclusiveCpus the CPUs that each container pins on a node with the static CPU manager
+ * @param exclusiveTopologies see {@link PodExclusions#exclusiveTopologies}
+ * @param parts the pods of a replica that has several; they stand in for the other components
  */
+@RecordBuilder
 public record NodeConstraints(
         List<NodeRequirement> selector,
         List<List<NodeRequirement>> affinityTerms,
         List<Toleration> tolerations,
-        List<Integer> exclusiveCpus) {
+        List<Integer> exclusiveCpus,
+        List<String> exclusiveTopologies,
+        List<Part> parts)
+        implements NodeConstraintsBuilder.With {
+    /** Equal pods within a replica that has several. */
+    public record Part(int count, ResourceVector request, NodeConstraints constraints) {}
+
     /** The constraints of a pod that runs on any untainted node. */
     public static final NodeConstraints NONE =
-            new NodeConstraints(List.of(), List.of(), List.of(), List.of());
+            new NodeConstraints(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     private static final String REQUIRED_TERMS_POINTER =
             "/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
@@ -41,6 +55,8 @@ public record NodeConstraints(
         affinityTerms = affinityTerms.stream().map(List::copyOf).toList();
         tolerations = List.copyOf(tolerations);
         exclusiveCpus = List.copyOf(exclusiveCpus);
+        exclusiveTopologies = List.copyOf(exclusiveTopologies);
+        parts = List.copyOf(parts);
     }
 
     /**
@@ -75,7 +91,26 @@ public record NodeConstraints(
                 selector,
                 spec.at(REQUIRED_TERMS_POINTER).valueStream().map(NodeConstraints::term).toList(),
                 tolerations,
-                PodRequest.exclusiveCpus(spec));
+                PodRequest.exclusiveCpus(spec),
+                List.of(),
+                List.of());
+    }
+
+    /** Reads the constraints of a pod, with those that it puts on its own kind. */
+    public static NodeConstraints of(JsonNode spec, PodTraits traits) {
+        return of(spec).withExclusiveTopologies(traits.exclusions().exclusiveTopologies());
+    }
+
+    public NodeConstraints and(NodeRequirement further) {
+        return withSelector(Stream.concat(selector.stream(), Stream.of(further)).toList());
+    }
+
+    /** Returns the constraints with those of a RuntimeClass. */
+    public NodeConstraints and(Map<String, String> labels, List<Toleration> further) {
+        List<NodeRequirement> all = new ArrayList<>(selector);
+        labels.forEach((key, value) -> all.add(NodeRequirement.equalTo(key, value)));
+        return withSelector(all)
+                .withTolerations(Stream.concat(tolerations.stream(), further.stream()).toList());
     }
 
     private static List<NodeRequirement> term(JsonNode term) {
@@ -105,16 +140,35 @@ public record NodeConstraints(
 
     /** Returns true if the pod may be scheduled to the pool's nodes. */
     public boolean allows(NodePool pool) {
+        if (!parts.isEmpty()) {
+            return parts.stream().anyMatch(part -> part.constraints().allows(pool));
+        }
         return selects(pool)
                 && (pool.taints().isEmpty() || pool.taints().stream().allMatch(this::tolerates));
     }
 
     /** Returns true if the pool's labels may match, whatever its taints are. */
     public boolean selects(NodePool pool) {
+        if (!parts.isEmpty()) {
+            return parts.stream().anyMatch(part -> part.constraints().selects(pool));
+        }
         return allMatch(selector, pool)
                 && (affinityTerms.isEmpty()
                         || affinityTerms.stream()
                                 .anyMatch(term -> !term.isEmpty() && allMatch(term, pool)));
+    }
+
+    /** Counts the nodes that a pod may run on, and that have its requests free. */
+    public int nodesWithRoom(ResourceVector request, MemberNodes nodes) {
+        return parts.isEmpty()
+                ? nodes.shapes().stream()
+                        .filter(shape ->
+                                shape.free().covers(request) && allows(nodes.poolOf(shape)))
+                        .mapToInt(NodeShape::count)
+                        .sum()
+                : parts.stream()
+                        .mapToInt(part -> part.constraints().nodesWithRoom(part.request(), nodes))
+                        .sum();
     }
 
     /** Returns true if the NUMA nodes of any of these nodes limit the pod. */
@@ -129,6 +183,9 @@ public record NodeConstraints(
 
     /** Returns the label requirements for a message: {@code disk=ssd and (zone=a or zone=b)}. */
     public String display() {
+        if (!parts.isEmpty()) {
+            return parts.getFirst().constraints().display();
+        }
         if (affinityTerms.isEmpty()) {
             return display(selector);
         }

@@ -55,11 +55,9 @@ public final class ObjectReferences {
                             "volumes/*/projected/sources/*/secret/name"),
                     paths(ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
                     paths(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
+                    paths(ResourceType.RESOURCE_CLAIMS, "resourceClaims/*/resourceClaimName"),
                     paths(
-                            new ResourceType("resource.k8s.io", "resourceclaims"),
-                            "resourceClaims/*/resourceClaimName"),
-                    paths(
-                            new ResourceType("resource.k8s.io", "resourceclaimtemplates"),
+                            ResourceType.RESOURCE_CLAIM_TEMPLATES,
                             "resourceClaims/*/resourceClaimTemplateName"));
 
     private static final Map<String, List<ReferencePaths>> REFERENCES_BY_KIND =

@@ -21,10 +21,12 @@ public record ResourceInterpreter(String name, Spec spec) {
     public record Spec(
             Optional<String> replicasPath,
             Optional<String> podTemplate,
+            Optional<String> parts,
             Optional<String> requests,
             Optional<String> dependencies,
             Optional<String> readyReplicas,
             Optional<String> healthy,
+            Optional<String> finished,
             Optional<String> status) {}
 
     /** Decodes a stored object without compiling its expressions. */
@@ -50,6 +52,11 @@ public record ResourceInterpreter(String name, Spec spec) {
                 .isPresent()) {
             throw new DocumentException(
                     "spec.replicasPath", "must be a path below .spec, such as .spec.size");
+        }
+        if (spec.parts().isPresent()
+                && (spec.podTemplate().isPresent() || spec.requests().isPresent())) {
+            throw new DocumentException(
+                    "spec.parts", "replaces podTemplate and requests; remove those");
         }
         for (InterpreterExpression expression : InterpreterExpression.values()) {
             expression.validate(spec);

@@ -35,7 +35,7 @@ import java.util.Set;
  *     services that select them
  * @param priority the priority of its pods
  * @param gang the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
- * @param overridden the members in which overrides change the pods, or fail
+ * @param overridden the members in which overrides or admission change the pods, or overrides fail
  */
 @RecordBuilder
 public record Workload(
@@ -46,6 +46,7 @@ public record Workload(
         int partition,
         ResourceVector request,
         NodeConstraints nodeConstraints,
+        PodTraits traits,
         Set<String> apis,
         List<VolumeRequirement> volumes,
         List<ServiceRef> calls,
@@ -78,6 +79,11 @@ public record Workload(
     /** Returns the pods that the workload asks for in a member. */
     public MemberDemand demandOn(ClusterName member) {
         return overridden.getOrDefault(member, MemberDemand.of(this));
+    }
+
+    /** Returns true for a Job, a bare Pod, or a custom object like them. */
+    public boolean runsOnce() {
+        return ref.runsOnce() || traits.runsOnce();
     }
 
     /** Returns true if the pods mount a PersistentVolumeClaim, by name or from a claim template. */

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cel.CelException;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -42,6 +44,10 @@ public record WorkloadInterpreter(
     /** The version whose fields the interpreter names. */
     public record StorageVersion(String apiVersion, boolean hasReplicasField) {}
 
+    private static final int MAX_PARTS = 32;
+    private static final long MAX_PART_AMOUNT = 1L << 49;
+    private static final int MAX_PODS_PER_PART = 10_000;
+
     private static final Map<String, ResourceType> DEPENDENCY_TYPES =
             Map.of(
                     "ConfigMap", ResourceType.CONFIG_MAPS,
@@ -59,7 +65,14 @@ public record WorkloadInterpreter(
      * @param scale the kind's scale subresource, or a missing node
      */
     public static WorkloadInterpreter of(ResourceInterpreter source, JsonNode scale) {
-        String path = source.spec().replicasPath().orElse(scale.path("specReplicasPath").asText());
+        // The scale subresource of a kind with parts may count only one of them.
+        String path =
+                source.spec()
+                        .replicasPath()
+                        .orElse(
+                                source.spec().parts().isEmpty()
+                                        ? scale.path("specReplicasPath").asText()
+                                        : "");
         return new WorkloadInterpreter(
                 source,
                 fields(path),
@@ -139,12 +152,16 @@ public record WorkloadInterpreter(
     }
 
     /**
-     * Returns the pod template of one replica. It has no priority class, because admission checks
-     * the right to use one only in the fields of built-in kinds.
+     * Returns the pod template of one replica, or of its first part. It has no priority class,
+     * because admission checks the right to use one only in the fields of built-in kinds.
      */
     public JsonNode podTemplate(Document template) {
         ObjectNode pods =
                 evaluate(InterpreterExpression.POD_TEMPLATE, authored(template))
+                        .or(() ->
+                                partEntries(template).stream()
+                                        .findFirst()
+                                        .map(part -> part.path("template")))
                         .map(found -> (ObjectNode) found.deepCopy())
                         .orElseGet(Json.mapper()::createObjectNode);
         if (pods.get("spec") instanceof ObjectNode spec) {
@@ -155,6 +172,13 @@ public record WorkloadInterpreter(
 
     /** Returns the requests of one replica, whose {@link #podTemplate} is given. */
     public ResourceVector request(Document template, JsonNode podSpec) {
+        if (source.spec().parts().isPresent()) {
+            // A replica without pods of its own still goes to one member.
+            return parts(template).stream()
+                    .map(part -> part.request().times(part.count()))
+                    .reduce(ResourceVector::plus)
+                    .orElse(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
+        }
         Optional<JsonNode> requests = evaluate(InterpreterExpression.REQUESTS, authored(template));
         if (requests.isEmpty()) {
             return PodRequest.of(podSpec);
@@ -172,9 +196,76 @@ public record WorkloadInterpreter(
         }
     }
 
+    /** Returns the pods of a replica that has several; none for any other. */
+    public List<NodeConstraints.Part> parts(Document template) {
+        List<NodeConstraints.Part> parts = new ArrayList<>();
+        for (JsonNode part : partEntries(template)) {
+            JsonNode spec = part.at("/template/spec");
+            ResourceVector pod = PodRequest.of(spec);
+            if (!pod.atMost(MAX_PART_AMOUNT / Math.max(1, part.path("count").asInt()))
+                    .equals(pod)) {
+                throw failure(
+                        InterpreterExpression.PARTS,
+                        "a part may request at most 512Ti of a resource");
+            }
+            if (part.path("count").asInt() > 0) {
+                parts.add(
+                        new NodeConstraints.Part(
+                                part.path("count").asInt(),
+                                pod,
+                                NodeConstraints.of(
+                                        spec, PodTraits.of(part.at("/template/metadata"), spec))));
+            }
+        }
+        return parts;
+    }
+
+    /** Returns the result of the expression {@code parts}: maps with a count and a template. */
+    public List<JsonNode> partEntries(Document template) {
+        List<JsonNode> parts =
+                evaluate(InterpreterExpression.PARTS, authored(template)).stream()
+                        .flatMap(JsonNode::valueStream)
+                        .toList();
+        if (parts.size() > MAX_PARTS || !parts.stream().allMatch(WorkloadInterpreter::isPart)) {
+            throw failure(
+                    InterpreterExpression.PARTS,
+                    "it may list %d parts, each with a template and a count from 0 to %d"
+                            .formatted(MAX_PARTS, MAX_PODS_PER_PART));
+        }
+        return parts;
+    }
+
+    private static boolean isPart(JsonNode part) {
+        JsonNode count = part.path("count");
+        return part.path("template").isObject()
+                && count.isIntegralNumber()
+                && count.asLong() >= 0
+                && count.asLong() <= MAX_PODS_PER_PART;
+    }
+
+    /** Returns true if the objects run to completion, so that a move would repeat their work. */
+    public boolean runsOnce() {
+        return source.spec().finished().isPresent();
+    }
+
+    /** Returns true if a member's copy has completed, or failed for good. */
+    public boolean isFinished(Document copy) {
+        return !copy.at("status").isEmpty()
+                && evaluate(
+                                InterpreterExpression.FINISHED,
+                                Map.of(InterpreterExpression.OBJECT, copy.node()))
+                        .filter(JsonNode::asBoolean)
+                        .isPresent();
+    }
+
     /** Returns the dependencies that the pod template does not name. An empty name is skipped. */
     public List<ResourceKey> dependencies(Document template) {
         List<ResourceKey> keys = new ArrayList<>();
+        partEntries(template)
+                .forEach(part ->
+                        keys.addAll(
+                                ObjectReferences.inPodSpec(
+                                        part.at("/template/spec"), template.namespace())));
         for (JsonNode entry :
                 evaluate(InterpreterExpression.DEPENDENCIES, authored(template))
                         .orElseGet(MissingNode::getInstance)) {
@@ -236,9 +327,7 @@ public record WorkloadInterpreter(
                 metadata.set(field, template.at("metadata", field));
             }
         }
-        if (template.has("spec")) {
-            object.set("spec", template.at("spec"));
-        }
+        object.set("spec", template.has("spec") ? template.at("spec") : object.objectNode());
         return Map.of(InterpreterExpression.OBJECT, object);
     }
 

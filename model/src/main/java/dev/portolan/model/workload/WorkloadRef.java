@@ -67,4 +67,9 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
     public boolean isStatefulSet() {
         return kind.equals("StatefulSet") && apiVersion.equals("apps/v1");
     }
+
+    @JsonIgnore
+    public boolean isCronJob() {
+        return kind.equals("CronJob") && apiVersion.startsWith("batch/");
+    }
 }

@@ -44,8 +44,8 @@ record ApplyGuard(
         if (apply.key().type().equals(ResourceType.VOLUME_CLAIMS)
                 && ObjectFields.isTerminating(existing)) {
             return Optional.of(
-                    "has been deleted, and loses its data when its pods stop; copy the data out of"
-                            + " them first");
+                    "the claim has been deleted, and loses its data when its pods stop; copy the"
+                        + " data out of them first");
         }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (!isForeign(existing)) {

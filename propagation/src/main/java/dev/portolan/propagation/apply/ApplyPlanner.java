@@ -4,6 +4,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
@@ -14,7 +15,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.workload.JobOutcome;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -124,7 +124,9 @@ final class ApplyPlanner {
                 ? reasonToKeep(copy)
                         .map(CopyPlan::of)
                         .orElseGet(() -> RemovalRule.withoutCause(key, copy, context))
-                : withDesired(this::planDeparture)
+                : withDesired(desired ->
+                                planLastRuns(desired, copy, removal.get())
+                                        .or(() -> planDeparture(desired)))
                         .orElseGet(() -> planRemoval(copy, removal.get()));
     }
 
@@ -177,7 +179,7 @@ final class ApplyPlanner {
     /** Plans the pods in a member without a share; empty once the copy may go. */
     private Optional<CopyPlan> planDeparture(DesiredObject desired) {
         int replicas = replicasToRun(desired);
-        if (replicas > 0 && !JobOutcome.appliesTo(key.type())) {
+        if (replicas > 0 && !desired.runsOnce()) {
             // The copy keeps the UID that its cause names, also if its template was created again.
             String uid =
                     live.map(copy -> ManagedMetadata.templateOf(key, copy).uid())
@@ -191,6 +193,28 @@ final class ApplyPlanner {
                             .holding(DependencyHold.DRAINING));
         }
         return planReplacement(desired).or(() -> planOrphanedPods(desired));
+    }
+
+    /** Plans a CronJob that moves away; empty once it may go, and for any other object or cause. */
+    private Optional<CopyPlan> planLastRuns(
+            DesiredObject desired, Document copy, CopyPlan.Delete delete) {
+        if (!key.type().equals(ResourceType.CRON_JOBS)
+                || !delete.template().uid().equals(desired.uid())
+                || Set.of(RemovalCause.Reason.Preempted, RemovalCause.Reason.Requested)
+                        .contains(delete.cause().reason())
+                || context.controls().isForbidden(key, context.member())
+                || CronJobMoveRule.mayDelete(copy)) {
+            return Optional.empty();
+        }
+        // A copy whose deletion is held goes on running.
+        CopyPlan deletion = controls.plan(delete);
+        if (!deletion.deletes()) {
+            return Optional.of(deletion);
+        }
+        return Optional.of(
+                planManifest(desired, 0)
+                        .thenWaiting(new CopyPlan.Wait("will be removed when its runs have ended"))
+                        .holding(DependencyHold.DRAINING));
     }
 
     private int replicasToRun(DesiredObject desired) {
@@ -253,8 +277,15 @@ final class ApplyPlanner {
                 && !facts.unwatchableTypes().containsKey(key.type())) {
             return Optional.of("waits for the initial list of " + key.type() + " from the member");
         }
-        if (live.isEmpty() && JobOutcome.appliesTo(key.type())) {
+        if (live.isEmpty() && desired.runsOnce()) {
             return JobRunOnceRule.reasonNotToStart(desired, context);
+        }
+        Optional<String> run =
+                key.type().equals(ResourceType.CRON_JOBS)
+                        ? CronJobMoveRule.reasonNotToStart(desired, live, replicaCounts().keySet())
+                        : Optional.empty();
+        if (run.isPresent()) {
+            return run;
         }
         Revision revision = desired.template().revision();
         return WorkloadMoveRule.blockingMember(desired, context.member(), replicaCounts())
@@ -325,6 +356,11 @@ final class ApplyPlanner {
     }
 
     private Document withUpdateLimits(DesiredObject desired, Document manifest) {
+        if (key.type().equals(ResourceType.CRON_JOBS) && !context.isPlacedHere(key)) {
+            return live.filter(CronJobMoveRule::maySuspend).isPresent()
+                    ? CronJobMoveRule.suspended(manifest)
+                    : manifest;
+        }
         DesiredObject whole = context.desiredState().byKey().get(key);
         if (whole == null
                 || !whole.updatesAsAWhole()

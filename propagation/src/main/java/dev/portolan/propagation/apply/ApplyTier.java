@@ -21,6 +21,7 @@ public enum ApplyTier {
                     "customresourcedefinitions",
                     "storageclasses",
                     "csidrivers",
+                    "deviceclasses",
                     "priorityclasses");
 
     public static ApplyTier of(ResourceType type) {

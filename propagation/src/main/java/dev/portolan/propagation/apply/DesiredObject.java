@@ -182,6 +182,12 @@ public record DesiredObject(
         return custom.isPresent() || isWorkload(key().type());
     }
 
+    /** Returns true if a second copy would repeat the work. */
+    public boolean runsOnce() {
+        return JobOutcome.appliesTo(key().type())
+                || interpreter().filter(WorkloadInterpreter::runsOnce).isPresent();
+    }
+
     /** Returns true if the copies have a replica count. */
     public boolean isScalable() {
         return SCALABLE_TYPES.contains(key().type())

@@ -82,4 +82,11 @@ public record RollingUpdate(int maxUnavailable, int maxSurge) {
                 0,
                 replicas);
     }
+
+    /** Returns true if an update must start a pod before it may stop any. */
+    public static boolean needsSpareRoom(ResourceType type, Document template) {
+        return of(type, template, template.at("spec", "replicas").asInt(1))
+                .filter(limits -> limits.maxUnavailable() == 0)
+                .isPresent();
+    }
 }

@@ -10,7 +10,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GateContainer;
-import dev.portolan.model.workload.JobOutcome;
 
 import java.util.Comparator;
 import java.util.List;
@@ -189,7 +188,7 @@ final class SuspensionRule {
         if (controls.suspendedMembers().isEmpty()
                 || desired == null
                 || !(desired.hasSingleWriter()
-                        || JobOutcome.appliesTo(key.type())
+                        || desired.runsOnce()
                         || key.type().equals(ResourceType.CRON_JOBS))) {
             return Optional.empty();
         }

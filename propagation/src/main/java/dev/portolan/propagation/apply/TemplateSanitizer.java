@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomRun;
 import dev.portolan.model.workload.DuplicateEntries;
 import dev.portolan.model.workload.PlaceholderClusterIp;
 import dev.portolan.model.workload.RolloutHistory;
@@ -82,6 +83,7 @@ public final class TemplateSanitizer {
                                 ManagedMetadata.SHARE,
                                 WholeBudget.ANNOTATION,
                                 UpdateLimits.ANNOTATION,
+                                CustomRun.ANNOTATION,
                                 ManagedMetadata.CREATED_BY,
                                 ManagedMetadata.MUTATED));
             }

@@ -10,6 +10,7 @@ import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.members.gateway.GatewaySecret;
+import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.GatewayStatus;
 import dev.portolan.model.cluster.MemberCluster;
@@ -29,7 +30,6 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.imports.ImportPlanner;
 import dev.portolan.propagation.observe.LeaderContext;
-import dev.portolan.propagation.observe.MemberInventory;
 import dev.portolan.propagation.observe.MemberView;
 
 import java.util.Collection;

@@ -6,7 +6,7 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
@@ -28,9 +28,10 @@ final class FormerMembers {
             ResourceKey key, FederationSnapshot snapshot, Function<ClusterName, MemberView> views) {
         DesiredObject desired = snapshot.desired(key).orElse(null);
         if (desired == null
-                || !desired.isWorkload()
                 || desired.isProtected()
-                || !(JobOutcome.appliesTo(key.type()) || desired.hasSingleWriter())) {
+                || !(desired.runsOnce()
+                        || key.type().equals(ResourceType.CRON_JOBS)
+                        || (desired.isWorkload() && desired.hasSingleWriter()))) {
             return List.of();
         }
         return snapshot.placementOf(key).stream()

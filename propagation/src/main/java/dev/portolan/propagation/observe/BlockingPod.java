@@ -39,7 +39,7 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
     }
 
     private static boolean blocks(Document pod, Document copy) {
-        return !InventoryCollector.isReady(pod)
+        return !ObjectFields.isReady(pod)
                 && !ObjectFields.isTerminating(pod)
                 && !revision(pod).isEmpty()
                 && !revision(pod).equals(copy.text("status", "updateRevision"))
@@ -59,6 +59,6 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     /** Returns true if the member's pod of this name is still this one, and still not ready. */
     public boolean stillBlocks(Document live) {
-        return live.uid().equals(uid) && !InventoryCollector.isReady(live);
+        return live.uid().equals(uid) && !ObjectFields.isReady(live);
     }
 }

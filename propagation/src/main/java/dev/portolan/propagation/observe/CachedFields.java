@@ -96,7 +96,12 @@ final class CachedFields {
             CachedWorkloads.cacheRequests(pod.at("spec"), spec);
         }
         ArrayNode conditions =
-                copyFields(pod.at("status"), root.putObject("status"), "phase", "startTime")
+                copyFields(
+                                pod.at("status"),
+                                root.putObject("status"),
+                                "phase",
+                                "startTime",
+                                "nominatedNodeName")
                         .putArray("conditions");
         for (JsonNode condition : pod.at("status", "conditions")) {
             if (condition.path("type").asText().equals("Ready")) {

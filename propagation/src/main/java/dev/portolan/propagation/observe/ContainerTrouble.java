@@ -47,7 +47,7 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
                         .put("reason", waitingReason(container));
             }
         }
-        boolean needsRevision = !troubled.isEmpty() || !InventoryCollector.isReady(pod);
+        boolean needsRevision = !troubled.isEmpty() || !ObjectFields.isReady(pod);
         for (String label : List.of(BlockingPod.REVISION_LABEL, DAEMON_SET_LABEL)) {
             if (needsRevision && pod.has("metadata", "labels", label)) {
                 cached.withObject("/metadata/labels")
@@ -99,8 +99,7 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
         return (int)
                 pods.stream()
                         .filter(pod ->
-                                !InventoryCollector.isReady(pod)
-                                        && !ObjectFields.isTerminating(pod))
+                                !ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod))
                         .filter(pod -> areAllOld || !isCurrent(pod, copy, snapshot))
                         .count();
     }

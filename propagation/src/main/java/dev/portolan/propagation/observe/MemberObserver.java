@@ -16,12 +16,14 @@ import dev.portolan.members.informer.MemberWatches;
 import dev.portolan.members.informer.MemberWatches.SyncRequirement;
 import dev.portolan.members.informer.ResourceWatch;
 import dev.portolan.members.informer.WatchFailure;
+import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -150,8 +152,8 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             return;
         }
         UNFILTERED_TYPES.forEach(type -> watch(type, Map.of(), SyncRequirement.REQUIRED));
-        watch(InventoryCollector.STORAGE_CAPACITIES, Map.of(), SyncRequirement.OPTIONAL);
-        watch(NodeTopologies.TYPE, Map.of(), SyncRequirement.OPTIONAL);
+        InventoryCollector.OPTIONAL_TYPES.forEach(
+                type -> watch(type, Map.of(), SyncRequirement.OPTIONAL));
         // Without this list, an apply would reset the replicas of every autoscaled workload.
         watch(ResourceType.AUTOSCALERS, Map.of(), SyncRequirement.UNLESS_DENIED);
         // Without these, the objects that they use or leave behind would be deleted.
@@ -230,7 +232,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     @Override
     public Optional<ProbeFailure> failure() {
         List<Document> nodes = watches.all(ResourceType.NODES);
-        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(InventoryCollector::isReady)) {
+        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(ObjectFields::isReady)) {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.NoReadyNodes,
@@ -290,8 +292,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         return UNFILTERED_TYPES.contains(type)
                 || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
-                || type.equals(InventoryCollector.STORAGE_CAPACITIES)
-                || type.equals(NodeTopologies.TYPE)
+                || InventoryCollector.OPTIONAL_TYPES.contains(type)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
                 || type.equals(ResourceType.AUTOSCALERS)
                 || type.equals(ResourceType.CONTROLLER_REVISIONS)

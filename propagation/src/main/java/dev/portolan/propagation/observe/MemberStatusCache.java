@@ -14,6 +14,8 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.CronJobMoveRule;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
 
 import java.util.HashSet;
@@ -142,7 +144,7 @@ public final class MemberStatusCache {
         PersistentMap<ResourceKey, Map<ClusterName, MemberReplicaCounts>> newCounts =
                 state.counts();
         for (ResourceKey key :
-                before.isReady() == after.isReady()
+                before.isReady() == after.isReady() && isSilent(before) == isSilent(after)
                         ? objects
                         : Sets.union(objects, after.workloads().keySet())) {
             Optional<MemberReplicaCounts> own = replicaCountsIn(after, key);
@@ -187,13 +189,25 @@ public final class MemberStatusCache {
     }
 
     private static Optional<MemberReplicaCounts> replicaCountsIn(MemberView view, ResourceKey key) {
+        if (key.type().equals(ResourceType.CRON_JOBS)) {
+            return Optional.ofNullable(view.managedObjects().get(key))
+                    .filter(copy -> view.isReady() && CronJobMoveRule.blocksSuccessor(copy))
+                    .map(_ -> new MemberReplicaCounts(0, 0));
+        }
         return Optional.ofNullable(view.workloads().get(key))
                 .filter(report -> view.isReady() && report.runsPods())
                 .map(WorkloadReport::replicaCounts)
                 .map(found ->
                         view.facts().autoscalers().containsKey(key)
                                 ? found.adjustedForAutoscaler(appliedShare(view, key))
-                                : found);
+                                : found)
+                .map(found ->
+                        isSilent(view) ? new MemberReplicaCounts(found.replicas(), 0) : found);
+    }
+
+    /** A member stays Ready for a while after a failed probe, but no move may rely on its pods. */
+    private static boolean isSilent(MemberView view) {
+        return view.health().liveness() == ProbeLiveness.NONE;
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;

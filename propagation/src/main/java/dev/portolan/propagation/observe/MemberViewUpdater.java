@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.Removal;
@@ -15,7 +16,6 @@ import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -130,7 +130,7 @@ final class MemberViewUpdater {
         changed.forEach(key -> index(key, before.snapshot().find(key), outdated, outdatedServices));
 
         PodIndex.Affected affected = pods.update(next.snapshot(), changed);
-        affected.nodes().forEach(inventory::onPodsChanged);
+
         Stream.concat(
                         affected.nodes().stream(),
                         changed.stream()
@@ -149,6 +149,7 @@ final class MemberViewUpdater {
             outdated.addAll(managedObjects.keySet());
         }
         outdated.forEach(this::updateWorkload);
+        affected.pods().forEach(this::recount);
 
         if (!before.gateway().equals(next.gateway())) {
             outdatedServices.addAll(objectsByService.keySet());
@@ -166,12 +167,7 @@ final class MemberViewUpdater {
                         adoptable.replicas(),
                         orphans.workloads());
         return new MemberView.Observation(
-                inventory.collect(
-                        next.snapshot(),
-                        pods,
-                        next.version(),
-                        next.apis(),
-                        owner -> !foreignOwners.contains(owner)),
+                inventory.collect(next.snapshot(), next.version(), next.apis()),
                 namespaces,
                 workloads,
                 managedObjects,
@@ -243,6 +239,10 @@ final class MemberViewUpdater {
         return Stream.concat(oldEntries.stream(), newEntries.stream()).toList();
     }
 
+    private void recount(ResourceKey pod) {
+        inventory.onPodChanged(pod, () -> pods.loadOf(pod, foreignOwners));
+    }
+
     private void updateWorkload(ResourceKey key) {
         adoptable.onStrayChanged(
                 key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
@@ -257,7 +257,7 @@ final class MemberViewUpdater {
                 addressed.isEmpty() ? identities.without(key) : identities.with(key, addressed);
         boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);
         if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
-            owned.forEach(pod -> inventory.onPodsChanged(pod.text("spec", "nodeName")));
+            pods.ownedBy(key).forEach(this::recount);
         }
         List<Document> running =
                 owned.stream().filter(pod -> !pod.text("spec", "nodeName").isEmpty()).toList();
@@ -272,7 +272,7 @@ final class MemberViewUpdater {
                             copy.get(),
                             requestsOf(running),
                             running.size(),
-                            unschedulable(owned));
+                            WorkloadReport.UnschedulablePods.among(owned));
         } else if (isPlaced && !running.isEmpty()) {
             report = WorkloadReport.ofOrphanedPods(requestsOf(running), running.size());
         } else {
@@ -322,26 +322,13 @@ final class MemberViewUpdater {
                         .isEmpty();
     }
 
-    private static ResourceVector requestsOf(List<Document> pods) {
+    private ResourceVector requestsOf(List<Document> running) {
         try {
-            return pods.stream()
-                    .map(PodIndex::requests)
+            return running.stream()
+                    .map(pods::usageOf)
                     .reduce(ResourceVector.ZERO, ResourceVector::plus);
         } catch (IllegalArgumentException | ArithmeticException e) {
             return ResourceVector.ZERO; // The same error quarantines the inventory.
-        }
-    }
-
-    private static Optional<WorkloadReport.UnschedulablePods> unschedulable(List<Document> pods) {
-        try {
-            return pods.stream()
-                    .flatMap(pod -> PodIndex.unschedulableCondition(pod).stream())
-                    .map(condition ->
-                            new WorkloadReport.UnschedulablePods(
-                                    1, condition.lastTransitionTime(), condition.message()))
-                    .reduce(WorkloadReport.UnschedulablePods::merge);
-        } catch (DocumentException e) {
-            return Optional.empty(); // No API server stores such a condition.
         }
     }
 

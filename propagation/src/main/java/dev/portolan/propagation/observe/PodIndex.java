@@ -1,18 +1,21 @@
 package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Table;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.summary.DeviceSummary;
+import dev.portolan.members.summary.InventoryCollector;
+import dev.portolan.members.summary.PodRequests;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -48,7 +51,7 @@ final class PodIndex {
     }
 
     /** The top-level owners and the nodes whose pods a change may affect. */
-    record Affected(Set<ResourceKey> rootOwners, Set<String> nodes) {}
+    record Affected(Set<ResourceKey> rootOwners, Set<String> nodes, Set<ResourceKey> pods) {}
 
     private final Map<ResourceKey, OwnedPod> pods = new HashMap<>();
     private final SetMultimap<ResourceKey, ResourceKey> byOwner = HashMultimap.create();
@@ -56,16 +59,26 @@ final class PodIndex {
     private PersistentMap<ResourceKey, PersistentMap<ResourceKey, Document>> byRootOwner =
             PersistentMap.empty();
 
+    /** The allocated ResourceClaims, and the pods that are charged with them. */
+    private final Map<ResourceKey, ResourceKey> holders = new HashMap<>();
+
+    private final Table<ResourceKey, ResourceKey, ResourceVector> devicesByPodAndClaim =
+            HashBasedTable.create();
+
     /** Follows the changed objects of all types. */
     Affected update(MemberSnapshot snapshot, Set<ResourceKey> changed) {
         Set<ResourceKey> outdated = new HashSet<>();
+        Set<ResourceKey> charged = new HashSet<>();
         for (ResourceKey key : changed) {
             outdated.addAll(byOwner.get(linkTo(key)));
             if (key.type().equals(ResourceType.PODS)) {
                 outdated.add(key);
+            } else if (key.type().equals(ResourceType.RESOURCE_CLAIMS)) {
+                charged.addAll(updateClaim(key, snapshot.find(key)));
             }
         }
-        var affected = new Affected(new HashSet<>(), new HashSet<>());
+        outdated.addAll(charged);
+        var affected = new Affected(new HashSet<>(), new HashSet<>(), new HashSet<>(charged));
         for (ResourceKey key : outdated) {
             Optional<OwnedPod> before = Optional.ofNullable(pods.get(key));
             Optional<OwnedPod> after =
@@ -75,12 +88,36 @@ final class PodIndex {
             List<OwnedPod> versions = Stream.concat(before.stream(), after.stream()).toList();
             versions.forEach(pod -> affected.rootOwners().add(pod.rootOwner()));
             if (!before.equals(after)) {
+                affected.pods().add(key);
                 versions.forEach(pod -> affected.nodes().add(pod.node()));
                 before.ifPresent(pod -> remove(key, pod));
                 after.ifPresent(pod -> add(key, pod));
             }
         }
         return affected;
+    }
+
+    /** Returns the former and the present holder of a claim. */
+    private List<ResourceKey> updateClaim(ResourceKey key, Optional<Document> claim) {
+        Optional<ResourceKey> before = Optional.ofNullable(holders.remove(key));
+        Optional<ResourceKey> after = claim.flatMap(DeviceSummary::holderOf);
+        before.ifPresent(pod -> devicesByPodAndClaim.remove(pod, key));
+        after.ifPresent(pod -> {
+            holders.put(key, pod);
+            devicesByPodAndClaim.put(pod, key, DeviceSummary.allocatedTo(claim.orElseThrow()));
+        });
+        return Stream.concat(before.stream(), after.stream()).toList();
+    }
+
+    /** Returns the {@link #requests} of a pod, and its devices. */
+    ResourceVector usageOf(Document pod) {
+        return holders.isEmpty()
+                ? requests(pod)
+                : devicesByPodAndClaim
+                        .row(new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()))
+                        .values()
+                        .stream()
+                        .reduce(requests(pod), ResourceVector::plus);
     }
 
     private void add(ResourceKey key, OwnedPod pod) {
@@ -104,6 +141,29 @@ final class PodIndex {
         return byRootOwner.find(pod.rootOwner()).orElseGet(PersistentMap::empty);
     }
 
+    /** Returns the load of a pod that has a node; see {@link #requests} for the exception. */
+    Optional<InventoryCollector.PodLoad> loadOf(ResourceKey key, Set<ResourceKey> foreignOwners) {
+        return Optional.ofNullable(pods.get(key))
+                .filter(pod -> !pod.node().isEmpty())
+                .map(pod ->
+                        new InventoryCollector.PodLoad(
+                                pod.node(),
+                                usageOf(pod.pod()),
+                                pod.rootOwner(),
+                                foreignOwners.contains(pod.rootOwner()),
+                                ObjectFields.isTerminating(pod.pod())));
+    }
+
+    Set<ResourceKey> ownedBy(ResourceKey rootOwner) {
+        return byRootOwner.find(rootOwner).map(Map::keySet).orElse(Set.of());
+    }
+
+    /** Returns the pods that are ready and not being deleted. */
+    static Stream<Document> serving(List<Document> pods) {
+        return pods.stream()
+                .filter(pod -> ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod));
+    }
+
     List<OwnedPod> on(String node) {
         return byNode.get(node).stream().map(pods::get).toList();
     }
@@ -114,7 +174,7 @@ final class PodIndex {
     }
 
     /** Returns the condition of a pod that fits on no node. */
-    static Optional<Condition> unschedulableCondition(Document pod) {
+    static Optional<JsonNode> unschedulableCondition(Document pod) {
         return pod.items("status", "conditions").stream()
                 .filter(_ ->
                         pod.text("spec", "nodeName").isEmpty()
@@ -122,7 +182,6 @@ final class PodIndex {
                 .filter(condition ->
                         condition.path("type").asText().equals("PodScheduled")
                                 && condition.path("reason").asText().equals("Unschedulable"))
-                .map(condition -> Json.read(condition, Condition.class))
                 .findFirst();
     }
 

@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * only record a {@code FailedCreate} event, which outlives the refusal by an hour. An event
  * therefore counts only while the controller lacks a pod and has created none since.
  */
-final class PodRefusals {
+public final class PodRefusals {
     static final String FAILED_CREATE = "FailedCreate";
 
     /** The newest event of each object, by its UID. */
@@ -91,14 +92,14 @@ final class PodRefusals {
 
     private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {
         return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
-                && !pods.stream().allMatch(InventoryCollector::isReady);
+                && !pods.stream().allMatch(ObjectFields::isReady);
     }
 
     /**
      * Returns the number of pods that a Job should run. Any true condition means that it is
      * suspended, terminating or finished, and needs none.
      */
-    private static int desiredJobPods(Document job) {
+    public static int desiredJobPods(Document job) {
         if (trueConditions(job).findAny().isPresent()) {
             return 0;
         }

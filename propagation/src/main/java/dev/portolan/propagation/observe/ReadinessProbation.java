@@ -71,7 +71,7 @@ final class ReadinessProbation {
             return Integer.MAX_VALUE;
         }
         return (int)
-                InventoryCollector.serving(pods)
+                PodIndex.serving(pods)
                         .filter(pod -> !staleReadinessKeys.contains(readinessKey(pod)))
                         .count();
     }

@@ -1,6 +1,9 @@
 package dev.portolan.propagation.observe;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -13,7 +16,7 @@ import dev.portolan.propagation.apply.MemberReplicaCounts;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
-import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,16 +71,34 @@ public record WorkloadReport(
     /**
      * The pods of a workload that fit on no node.
      *
-     * @param since the time when the first of them became unschedulable
-     * @param message the message of the member's scheduler for that pod
+     * @param others the workload's other pods, except those that terminate
+     * @param isNominated whether the member is preempting pods for one of them
+     * @param message the message of the member's scheduler for the oldest
      */
-    public record UnschedulablePods(int pods, Instant since, String message) {
-        UnschedulablePods merge(UnschedulablePods other) {
-            boolean isEarlier = !other.since.isBefore(since);
-            return new UnschedulablePods(
-                    pods + other.pods,
-                    isEarlier ? since : other.since,
-                    isEarlier ? message : other.message);
+    public record UnschedulablePods(int pods, int others, boolean isNominated, String message) {
+        static Optional<UnschedulablePods> among(List<Document> pods) {
+            List<Document> staying =
+                    pods.stream().filter(pod -> !ObjectFields.isTerminating(pod)).toList();
+            List<JsonNode> conditions =
+                    staying.stream()
+                            .flatMap(pod -> PodIndex.unschedulableCondition(pod).stream())
+                            .toList();
+            return conditions.stream()
+                    .min(
+                            Comparator.comparing(
+                                    condition -> condition.path("lastTransitionTime").asText()))
+                    .map(oldest ->
+                            new UnschedulablePods(
+                                    conditions.size(),
+                                    staying.size() - conditions.size(),
+                                    staying.stream()
+                                            .anyMatch(pod ->
+                                                    pod.text("spec", "nodeName").isEmpty()
+                                                            && !pod.text(
+                                                                            "status",
+                                                                            "nominatedNodeName")
+                                                                    .isEmpty()),
+                                    oldest.path("message").asText()));
         }
     }
 
@@ -142,7 +163,7 @@ public record WorkloadReport(
      */
     WorkloadReport interpreted(
             WorkloadInterpreter interpreter, Document live, List<Document> pods) {
-        int readyPods = (int) InventoryCollector.serving(pods).count();
+        int readyPods = (int) PodIndex.serving(pods).count();
         int wholeObject = readyPods > 0 && readyPods == pods.size() ? 1 : 0;
         int readyReplicas = 0;
         String error = "";
@@ -213,8 +234,7 @@ public record WorkloadReport(
         }
         if (type.equals(ResourceType.PODS)) {
             int ready =
-                    InventoryCollector.isReady(live)
-                                    || live.text("status", "phase").equals("Succeeded")
+                    ObjectFields.isReady(live) || live.text("status", "phase").equals("Succeeded")
                             ? 1
                             : 0;
             return new Counts(1, 1, ready, 1, ready);

@@ -4,6 +4,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -17,7 +18,6 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.ControlFinding;
-import dev.portolan.propagation.observe.MemberInventory;
 import dev.portolan.propagation.observe.MemberView;
 
 import java.time.Instant;
@@ -178,7 +178,9 @@ final class MemberClusterStatusBuilder {
                 AppliedTypes.next(before, view, placedTypes),
                 strays(before, view),
                 volumeClaims(before, view),
-                before.alerts());
+                before.alerts(),
+                inventory.map(MemberInventory::admission).orElse(before.admission()),
+                inventory.map(MemberInventory::devices).orElse(before.devices()));
     }
 
     /**

@@ -19,6 +19,7 @@ import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.observe.MemberView;
+import dev.portolan.propagation.observe.PodRefusals;
 import dev.portolan.propagation.observe.WorkloadReport;
 
 import org.jspecify.annotations.Nullable;
@@ -47,13 +48,16 @@ final class PlacementStatusBuilder {
     private final ResourceKey workload;
 
     private final Map<ClusterName, MemberView> views;
+    private final Map<ClusterName, PodRefusal> refusals;
     private final Instant now;
 
     PlacementStatusBuilder(
             Placement placement,
             ResourceKey workload,
             Map<ClusterName, MemberView> views,
+            Map<ClusterName, PodRefusal> refusals,
             Instant now) {
+        this.refusals = refusals;
         this.placement = placement;
         this.workload = workload;
         this.views = views;
@@ -89,8 +93,8 @@ final class PlacementStatusBuilder {
     }
 
     /**
-     * Returns a status for each member that is assigned, still has the workload, or recently
-     * refused to create its pods.
+     * Returns a status for each member that is assigned, still has the workload, or has refused its
+     * pods.
      */
     private List<Placement.ClusterStatus> clusterStatuses(Map<ClusterName, Boolean> upToDate) {
         Set<ClusterName> names = new TreeSet<>(placement.members());
@@ -101,29 +105,14 @@ final class PlacementStatusBuilder {
         });
         Map<ClusterName, Placement.ClusterStatus> before = new TreeMap<>();
         placement.status().clusters().forEach(status -> before.put(status.cluster(), status));
-        before.values().stream()
-                .filter(status ->
-                        views.containsKey(status.cluster())
-                                && PodRefusalStatus.isActive(status.refusal(), now))
-                .forEach(status -> names.add(status.cluster()));
+        names.addAll(refusals.keySet());
         List<Placement.ClusterStatus> clusters = new ArrayList<>();
         for (ClusterName name : names) {
             MemberView view = views.get(name);
             if (view == null || !view.observed()) {
                 clusters.add(unobservedStatus(name, before.get(name)));
             } else {
-                int share =
-                        placement.spec().clusters().stream()
-                                .filter(assigned -> assigned.cluster().equals(name))
-                                .mapToInt(ClusterReplicas::replicas)
-                                .sum();
-                Optional<PodRefusal> refusal =
-                        PodRefusalStatus.next(
-                                Optional.ofNullable(before.get(name))
-                                        .flatMap(Placement.ClusterStatus::refusal),
-                                Optional.ofNullable(view.workloads().get(workload)),
-                                share,
-                                now);
+                Optional<PodRefusal> refusal = Optional.ofNullable(refusals.get(name));
                 clusters.add(observedStatus(view, refusal, upToDate.getOrDefault(name, false)));
             }
         }
@@ -160,9 +149,21 @@ final class PlacementStatusBuilder {
                         : report.podRequests().atMost(PodRequest.MAX_AMOUNT),
                 message(view, isUpToDate),
                 unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
-                unschedulable.map(WorkloadReport.UnschedulablePods::since),
+                isUpToDate ? idleReplicas(view) : 0,
                 refusal,
                 isUpToDate ? Optional.empty() : firstProblem(view));
+    }
+
+    private int idleReplicas(MemberView view) {
+        Document job = view.managedObjects().get(workload);
+        if (job == null || !workload.type().equals(ResourceType.JOBS)) {
+            return 0;
+        }
+        int wanted = Math.max(0, PodRefusals.desiredJobPods(job));
+        return placement.spec().clusters().stream()
+                .filter(share -> share.cluster().equals(view.member()))
+                .mapToInt(share -> Math.max(0, share.replicas() - wanted))
+                .sum();
     }
 
     private Optional<CopyProblem.Reason> firstProblem(MemberView view) {

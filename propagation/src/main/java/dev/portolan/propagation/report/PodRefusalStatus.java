@@ -1,53 +1,243 @@
 package dev.portolan.propagation.report;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+
+import dev.portolan.members.summary.MemberInventory;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.placement.PodRefusal;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomRun;
+import dev.portolan.model.workload.MemberDemand;
+import dev.portolan.model.workload.NodeConstraints;
+import dev.portolan.model.workload.PodRequest;
+import dev.portolan.model.workload.PodTemplatePaths;
+import dev.portolan.model.workload.PodTraits;
+import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.OverrideFailure;
+import dev.portolan.propagation.apply.RollingUpdate;
+import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.WorkloadReport;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Computes {@code Placement.status.clusters[].refusal}, which tells the scheduler that a member
- * cluster refuses to create a workload's pods. Pure.
+ * does not create a workload's pods, or finds no node for them. Pods that no other member could run
+ * are ignored. Pure.
+ *
+ * @param share the replicas that the placement assigns to the member
  */
-final class PodRefusalStatus {
-    private PodRefusalStatus() {}
+record PodRefusalStatus(
+        DesiredObject desired, MemberCluster member, MemberView view, int share, Instant now) {
+    /** The grace period if the summary agrees that no node has room. */
+    private static final Duration WHEN_FULL = Duration.ofSeconds(3);
 
-    /**
-     * Returns the refusal to store. A refusal that ended only because its replicas moved away is
-     * kept for {@link PodRefusal#RETRY_DELAY}, so that the scheduler does not move them straight
-     * back. Refusals of pods that no other member could run are ignored.
-     *
-     * @param report the workload in the member; empty if it is not there
-     * @param share the replicas that the placement assigns to the member
-     */
-    static Optional<PodRefusal> next(
-            Optional<PodRefusal> stored, Optional<WorkloadReport> report, int share, Instant now) {
-        Optional<WorkloadReport.Refused> refused =
-                report.flatMap(WorkloadReport::refused).filter(WorkloadReport.Refused::movable);
-        if (refused.isPresent()) {
-            return Optional.of(
-                    new PodRefusal(
-                            refused.get().accepted(),
-                            refused.get().message(),
-                            stored.map(PodRefusal::since).orElse(now),
-                            Optional.empty()));
+    /** The longest wait for a nominated node, a claim, terminating pods or a node autoscaler. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
+
+    /** The pod that the member gets, after overrides and admission. */
+    private record Pod(JsonNode template, ResourceVector request, NodeConstraints constraints) {
+        String digest() {
+            return Hashing.farmHashFingerprint64()
+                    .hashUnencodedChars(template.toString() + request)
+                    .toString();
         }
-        int pods = report.map(WorkloadReport::running).orElse(0);
-        return stored.filter(previous -> Math.max(share, pods) <= previous.accepted())
-                .filter(_ -> isActive(stored, now))
-                .map(previous ->
-                        new PodRefusal(
-                                previous.accepted(),
-                                previous.message(),
-                                previous.since(),
-                                Optional.of(
-                                        previous.retryAt()
-                                                .orElse(now.plus(PodRefusal.RETRY_DELAY)))));
+
+        int nodesWithRoom(MemberNodes nodes) {
+            return constraints.nodesWithRoom(request, nodes);
+        }
     }
 
-    /** Returns true if there is a refusal whose retry time has not come. */
-    static boolean isActive(Optional<PodRefusal> refusal, Instant now) {
-        return refusal.isPresent() && refusal.get().retryAt().map(now::isBefore).orElse(true);
+    Optional<PodRefusal> next(Optional<PodRefusal> stored) {
+        Optional<WorkloadReport> report = Optional.ofNullable(view.workloads().get(desired.key()));
+        try {
+            return report.flatMap(WorkloadReport::refused)
+                    .filter(WorkloadReport.Refused::movable)
+                    .map(refused ->
+                            ongoing(
+                                    stored,
+                                    refused.accepted(),
+                                    refused.message(),
+                                    PodRefusal.GRACE_PERIOD))
+                    .or(() -> report.flatMap(found -> ofUnschedulable(found, stored)))
+                    .or(() ->
+                            stored.filter(past ->
+                                            Math.max(
+                                                            share,
+                                                            report.map(WorkloadReport::ready)
+                                                                    .orElse(0))
+                                                    <= past.accepted())
+                                    .flatMap(this::remember));
+        } catch (OverrideFailure | DocumentException _) {
+            return stored; // Propagation reports a template that cannot be read.
+        }
+    }
+
+    private Optional<PodRefusal> ofUnschedulable(
+            WorkloadReport report, Optional<PodRefusal> stored) {
+        return report.unschedulable()
+                .flatMap(pods ->
+                        accepted(report, pods)
+                                .map(count ->
+                                        ongoing(stored, count, pods.message(), gracePeriod(pods))));
+    }
+
+    /** Returns the replicas that the member can run; empty if moving the others does not help. */
+    private Optional<Integer> accepted(
+            WorkloadReport report, WorkloadReport.UnschedulablePods pods) {
+        ResourceType type = desired.key().type();
+        if (!desired.isScalable()) {
+            Document copy = view.managedObjects().getOrDefault(desired.key(), Document.empty());
+            boolean hasStarted =
+                    report.running() > 0
+                            || report.ready() > 0
+                            || CustomRun.of(desired.template().content())
+                                    .startedIn()
+                                    .contains(member.name())
+                            || copy.at("status", "failed").asInt() > 0;
+            return Optional.of(0)
+                    .filter(_ ->
+                            !hasStarted
+                                    && desired.isWorkload()
+                                    && !type.equals(ResourceType.DAEMON_SETS));
+        }
+        // A replica of a custom kind may have several pods.
+        int accepted =
+                desired.custom().isPresent()
+                        ? Math.max(report.ready(), report.desired() - pods.pods())
+                        : pods.others();
+        if (accepted < report.desired()) {
+            return Optional.of(accepted);
+        }
+        // An update that may stop no pod needs one replica to make way.
+        boolean isStuck =
+                desired.updatesAsAWhole()
+                        && !desired.hasSingleWriter()
+                        && report.desired() > 0
+                        && report.ready() == pods.others()
+                        && RollingUpdate.needsSpareRoom(type, desired.template().content());
+        return Optional.of(report.desired() - 1).filter(_ -> isStuck);
+    }
+
+    private Duration gracePeriod(WorkloadReport.UnschedulablePods pods) {
+        Pod pod = pod();
+        boolean hasClaim =
+                desired.hasSingleWriter()
+                        || pod.template()
+                                .at("/spec/volumes")
+                                .valueStream()
+                                .anyMatch(volume ->
+                                        volume.has("ephemeral")
+                                                || volume.has("persistentVolumeClaim"));
+        boolean mayGrow =
+                pod.nodesWithRoom(MemberNodes.atMaximum(member))
+                        > pod.nodesWithRoom(MemberNodes.existing(member));
+        boolean roomIsComing =
+                view.inventory().stream()
+                        .flatMap(inventory -> inventory.releases().stream())
+                        .anyMatch(node ->
+                                node.owners().contains(desired.key())
+                                        || (node.afterwards().covers(pod.request())
+                                                && !node.free().covers(pod.request())));
+        if (pods.isNominated() || hasClaim || mayGrow || roomIsComing) {
+            return MAX_WAIT;
+        }
+        return pod.nodesWithRoom(nodes()) == 0 ? WHEN_FULL : PodRefusal.GRACE_PERIOD;
+    }
+
+    /**
+     * A lower count is a new refusal. The end of a longer wait leaves the member's scheduler a full
+     * grace period.
+     */
+    private PodRefusal ongoing(
+            Optional<PodRefusal> stored, int accepted, String message, Duration grace) {
+        Pod pod = pod();
+        PodRefusal refusal =
+                stored.filter(last ->
+                                last.retryAt().isEmpty()
+                                        && last.accepted() <= accepted
+                                        && last.podDigest().equals(pod.digest()))
+                        .orElseGet(() ->
+                                new PodRefusal(
+                                        accepted,
+                                        message,
+                                        now,
+                                        now.plus(grace),
+                                        pod.digest(),
+                                        pod.nodesWithRoom(nodes()),
+                                        Optional.empty()));
+        Instant movesAt =
+                now.isBefore(refusal.movesAt())
+                        ? Comparators.max(
+                                refusal.since().plus(grace),
+                                Comparators.min(refusal.movesAt(), now.plus(grace)))
+                        : refusal.movesAt();
+        return refusal.with()
+                .accepted(accepted)
+                .message(MessageText.abbreviate(message))
+                .movesAt(movesAt)
+                .build();
+    }
+
+    /**
+     * Keeps a refusal whose replicas have left, so that they do not return without a cause. A
+     * duplicated or stateful workload has no other way back, so there it expires.
+     */
+    private Optional<PodRefusal> remember(PodRefusal past) {
+        Pod pod = pod();
+
+        boolean expires = !desired.limits().isDivided() || desired.hasSingleWriter();
+        boolean holds =
+                !now.isBefore(past.movesAt())
+                        && past.podDigest().equals(pod.digest())
+                        && pod.nodesWithRoom(nodes()) <= past.nodes()
+                        && !(expires && past.mayRetry(now));
+        Instant retryAt = past.retryAt().orElse(now.plus(PodRefusal.RETRY_DELAY));
+        return Optional.of(past.withRetryAt(Optional.of(retryAt))).filter(_ -> holds);
+    }
+
+    private MemberNodes nodes() {
+        return view.inventory()
+                .map(MemberInventory::nodes)
+                .orElseGet(() -> MemberNodes.existing(member));
+    }
+
+    private Pod pod() {
+        Document content = desired.in(member.name()).overriddenFor(member).template().content();
+        JsonNode template =
+                desired.interpreter()
+                        .map(custom -> custom.podTemplate(content))
+                        .orElseGet(() -> PodTemplatePaths.templateOf(content));
+        JsonNode spec = template.path("spec");
+        ResourceVector request =
+                desired.interpreter()
+                        .map(custom -> custom.request(content, spec))
+                        .orElseGet(() -> PodRequest.of(spec));
+        List<NodeConstraints.Part> parts =
+                desired.interpreter().map(custom -> custom.parts(content)).orElse(List.of());
+        var written =
+                new MemberDemand(
+                        share,
+                        request,
+                        NodeConstraints.of(spec).withParts(parts),
+                        PodTraits.of(template.path("metadata"), spec),
+                        List.of(),
+                        List.of(),
+                        /* setsOrdinals= */ false,
+                        Optional.empty(),
+                        Optional.empty());
+        MemberDemand admitted =
+                written.admittedBy(member.status().admission(), desired.key().namespace());
+        return new Pod(template, admitted.request(), admitted.nodeConstraints());
     }
 }

@@ -1,11 +1,13 @@
 package dev.portolan.propagation.report;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -14,6 +16,9 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.CustomKind;
+import dev.portolan.model.workload.CustomRun;
+import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.model.workload.WorkloadInterpreter;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
@@ -22,9 +27,13 @@ import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.WorkloadReport;
 
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -96,7 +105,8 @@ final class TemplateStatusPlanner {
                                 (applied || (wasApplied && awaitsObservation(member)))
                                         && !snapshot.staging().isBehind(desired.key(), member));
         Optional<Document> next =
-                new PlacementStatusBuilder(placement, desired.key(), views, now)
+                new PlacementStatusBuilder(
+                                placement, desired.key(), views, refusals(placement, desired), now)
                         .next(stored.content(), onTarget);
         List<UnhealthyMember> unhealthy = failover(desired.key()).unhealthy();
         Optional<Document> judged =
@@ -111,6 +121,32 @@ final class TemplateStatusPlanner {
                 .next(judged.orElse(stored.content()), placement, desired.template())
                 .or(() -> judged)
                 .map(changed -> Write.replace(stored, changed));
+    }
+
+    private Map<ClusterName, PodRefusal> refusals(Placement placement, DesiredObject desired) {
+        Map<ClusterName, PodRefusal> refusals = new HashMap<>();
+        placement
+                .status()
+                .clusters()
+                .forEach(status ->
+                        status.refusal()
+                                .ifPresent(stored -> refusals.put(status.cluster(), stored)));
+        refusals.keySet().retainAll(snapshot.members().keySet());
+        views.forEach((name, view) -> {
+            FederationSnapshot.Member member = snapshot.members().get(name);
+            if (member != null && view.observed()) {
+                var status =
+                        new PodRefusalStatus(
+                                desired,
+                                member.cluster(),
+                                view,
+                                desired.shares().getOrDefault(name, 0),
+                                now);
+                refusals.compute(
+                        name, (_, stored) -> status.next(Optional.ofNullable(stored)).orElse(null));
+            }
+        });
+        return refusals;
     }
 
     ApplicationFailover.Result failover(ResourceKey key) {
@@ -128,7 +164,9 @@ final class TemplateStatusPlanner {
             StoredObject template,
             Optional<DesiredObject> placed,
             Map<ClusterName, Boolean> upToDate) {
-        if (placed.isEmpty() && !TemplateStatusAggregator.isAggregated(template.content())) {
+        if ((placed.isEmpty() && !TemplateStatusAggregator.isAggregated(template.content()))
+                || (!JobOutcome.appliesTo(template.key().type())
+                        && JobOutcome.isFinished(template))) {
             return Optional.empty();
         }
         DesiredObject desired = placed.orElseGet(() -> new DesiredObject(template, 0, Map.of()));
@@ -141,8 +179,21 @@ final class TemplateStatusPlanner {
                         snapshot.intents().needsConversion(template.key().type(), object))) {
             return Optional.empty(); // The status of one version does not fit another.
         }
-        return TemplateStatusAggregator.next(input)
-                .map(changed -> Write.replace(desired.template(), changed));
+        Optional<Document> next = TemplateStatusAggregator.next(input);
+        CustomRun run =
+                desired.interpreter()
+                        .filter(WorkloadInterpreter::runsOnce)
+                        .map(custom -> progressOf(input, custom))
+                        .orElse(null);
+        if (run != null && !run.equals(CustomRun.of(template.content()))) {
+            // Without a copy, the last status stays.
+            next =
+                    Optional.of(
+                            run.recordIn(
+                                    next.filter(_ -> !input.placedCopies().isEmpty())
+                                            .orElse(template.content())));
+        }
+        return next.map(changed -> Write.replace(desired.template(), changed));
     }
 
     /**
@@ -175,5 +226,36 @@ final class TemplateStatusPlanner {
         } catch (OverrideFailure e) {
             return false; // Propagation reports the failure.
         }
+    }
+
+    /** A started copy that is gone has ended too, since its operator may delete it after a TTL. */
+    private static CustomRun progressOf(
+            StatusAggregationInput input, WorkloadInterpreter interpreter) {
+        DesiredObject desired = input.desired();
+        Set<ClusterName> members = desired.shares().keySet();
+        Set<ClusterName> started =
+                new HashSet<>(
+                        Sets.intersection(CustomRun.of(input.template()).startedIn(), members));
+        int ended = 0;
+        for (ClusterName member : members) {
+            MemberView view =
+                    input.syncedView(member)
+                            .filter(found ->
+                                    !found.truncatedNamespaces()
+                                            .contains(desired.key().namespace()))
+                            .orElse(null);
+            Document copy = view == null ? null : view.managedObjects().get(desired.key());
+            if (view == null || (copy != null && desired.isNewerThan(copy))) {
+                continue;
+            }
+            if (copy == null ? started.contains(member) : interpreter.isFinished(copy)) {
+                started.add(member);
+                ended++;
+            } else if (copy != null
+                    && Objects.requireNonNull(view.workloads().get(desired.key())).running() > 0) {
+                started.add(member);
+            }
+        }
+        return new CustomRun(ended > 0 && ended == members.size(), started);
     }
 }

@@ -5,7 +5,6 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.TemplateRef;
-import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -43,6 +42,9 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
 
     /** The first observation of a member without a copy wakes no template. */
     private static final Duration ORPHAN_CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    /** A refusal depends on the member's nodes, whose changes wake no template. */
+    private static final Duration REFUSAL_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     @Override
     public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
@@ -98,11 +100,12 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
         ApplicationFailover.Result failover = planner.failover(key);
         failover.newlyFailed().forEach(member -> report(key, member));
         ReconcileResult result = ReconcileResult.write(writes);
-        // A member's refusal of pods is forgotten after a time.
+
         Stream<Instant> retries =
                 snapshot.placementOf(key).stream()
                         .flatMap(placement -> placement.status().clusters().stream())
-                        .flatMap(status -> status.refusal().flatMap(PodRefusal::retryAt).stream());
+                        .flatMap(status -> status.refusal().stream())
+                        .map(_ -> now.plus(REFUSAL_CHECK_INTERVAL));
         return Stream.concat(retries, failover.recheckAt().stream())
                 .filter(now::isBefore)
                 .min(Comparator.naturalOrder())

@@ -5,9 +5,14 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.summary.InventoryCollector;
+import dev.portolan.members.summary.MemberInventory;
+import dev.portolan.members.summary.NodeTopologies;
+import dev.portolan.members.summary.PodRequests;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
@@ -267,11 +272,13 @@ class InventoryCollectorTest {
         var snapshot = new MemberSnapshot(objects, true);
         var pods = new PodIndex();
         var collector = new InventoryCollector();
-        pods.update(snapshot, snapshot.changedSince(MemberSnapshot.EMPTY))
-                .nodes()
-                .forEach(collector::onPodsChanged);
-        return collector.collect(
-                snapshot, pods, "v1.36.0", Set.of("v1/Pod"), root -> root.name().equals("web"));
+        PodIndex.Affected affected =
+                pods.update(snapshot, snapshot.changedSince(MemberSnapshot.EMPTY));
+        Set<ResourceKey> foreign =
+                Sets.filter(affected.rootOwners(), root -> !root.name().equals("web"));
+        affected.pods()
+                .forEach(key -> collector.onPodChanged(key, () -> pods.loadOf(key, foreign)));
+        return collector.collect(snapshot, "v1.36.0", Set.of("v1/Pod"));
     }
 
     private void putNode(String name, String cpu) {

@@ -4,6 +4,7 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.quantity.Bytes;

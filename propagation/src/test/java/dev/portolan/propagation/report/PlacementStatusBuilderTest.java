@@ -86,7 +86,8 @@ class PlacementStatusBuilderTest {
         upToDate.put(FRA, true);
         updateStatus();
         assertThat(
-                        new PlacementStatusBuilder(Placement.read(stored), WEB, views, Instant.MAX)
+                        new PlacementStatusBuilder(
+                                        Placement.read(stored), WEB, views, Map.of(), Instant.MAX)
                                 .next(stored, upToDate))
                 .isEmpty();
     }
@@ -166,7 +167,8 @@ class PlacementStatusBuilderTest {
         views.put(FRA, TestMemberViews.withObject(FRA, key, copy));
 
         Document next =
-                new PlacementStatusBuilder(Placement.read(stored), key, views, Instant.EPOCH)
+                new PlacementStatusBuilder(
+                                Placement.read(stored), key, views, Map.of(), Instant.EPOCH)
                         .next(stored, Map.of(FRA, true))
                         .orElseThrow();
 
@@ -176,7 +178,8 @@ class PlacementStatusBuilderTest {
 
     private Placement updateStatus() {
         stored =
-                new PlacementStatusBuilder(Placement.read(stored), WEB, views, Instant.EPOCH)
+                new PlacementStatusBuilder(
+                                Placement.read(stored), WEB, views, Map.of(), Instant.EPOCH)
                         .next(stored, upToDate)
                         .orElse(stored);
         return Placement.read(stored);

@@ -307,7 +307,7 @@ public final class PlanExplainer {
                 ? ""
                 : ", each requesting "
                         + MessageText.list(pod.displayRequests())
-                        + " after overrides";
+                        + " in this member";
     }
 
     private String describeGrowth(int cluster) {

@@ -37,7 +37,10 @@ public final class NodeFilter implements ClusterFilter {
         for (int cluster : context.fit().withoutEligibleNodes()) {
             results.reject(
                     cluster,
-                    context.isAssignedTo(cluster) && matchingPools(context, cluster).isEmpty()
+                    context.isAssignedTo(cluster)
+                                    // A node loses its devices while their driver restarts.
+                                    && context.demands().on(cluster).traits().devices().isEmpty()
+                                    && matchingPools(context, cluster).isEmpty()
                             ? FilterResult.EVICT
                             : FilterResult.KEEP_ONLY);
         }

@@ -2,7 +2,6 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
-import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Optional;
@@ -32,20 +31,11 @@ public final class PendingFilter implements ClusterFilter {
 
     @Override
     public String explainRejection(SchedulingContext context, int cluster) {
-        return statusOn(context, cluster).map(PendingFilter::describe).orElse("");
-    }
-
-    private static String describe(Placement.ClusterStatus clusterStatus) {
-        if (clusterStatus.refusal().isPresent()) {
-            return clusterStatus.cluster()
-                    + " refuses its pods: "
-                    + clusterStatus.refusal().get().message();
-        }
-        return MessageText.count(clusterStatus.pending(), "pod has", "pods have")
-                + " been pending on "
-                + clusterStatus.cluster()
-                + " since "
-                + clusterStatus.pendingSince().map(Object::toString).orElse("long ago");
+        return statusOn(context, cluster)
+                .flatMap(Placement.ClusterStatus::refusal)
+                .map(refusal ->
+                        context.member(cluster).name() + " refuses its pods: " + refusal.message())
+                .orElse("");
     }
 
     private static Optional<Placement.ClusterStatus> statusOn(

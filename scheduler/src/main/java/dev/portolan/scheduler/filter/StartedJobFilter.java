@@ -42,7 +42,7 @@ public final class StartedJobFilter implements ClusterFilter {
     }
 
     private static Optional<ClusterName> startedOn(SchedulingContext context) {
-        if (!context.request().workload().ref().runsOnce()) {
+        if (!context.request().workload().runsOnce()) {
             return Optional.empty();
         }
         return context.request().current().stream()

@@ -5,11 +5,13 @@ import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.workload.NodeConstraints;
+import dev.portolan.model.workload.PodExclusions;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -202,6 +204,7 @@ final class FleetCapacity {
      * @param amounts the pod's request for each of these resources
      */
     long[] podsFittingOnNodes(int[] requested, double[] amounts) {
+
         double[] podsPerNode = new double[nodeCounts.length];
         double[] firstFree = freePerNode[requested[0]];
         for (int s = 0; s < podsPerNode.length; s++) {
@@ -215,6 +218,9 @@ final class FleetCapacity {
             }
         }
         alignedPods.forEach((s, pods) -> podsPerNode[s] = Math.min(podsPerNode[s], pods));
+        if (constraints.exclusiveTopologies().contains(PodExclusions.HOST)) {
+            Arrays.setAll(podsPerNode, s -> Math.min(1, podsPerNode[s]));
+        }
         long[] fits = new long[firstShape.length - 1];
         for (int c = 0; c < fits.length; c++) {
             long sum = 0;
@@ -224,6 +230,47 @@ final class FleetCapacity {
             fits[c] = sum;
         }
         return fits;
+    }
+
+    /** Returns the number of pods that a cluster's eligible nodes could take if they were empty. */
+    long podsFittingOnEmptyNodes(int cluster, ResourceVector pod) {
+        if (!constraints.parts().isEmpty()) {
+            return PartPacking.count(
+                    constraints.parts(),
+                    nodes.get(cluster),
+                    NodeShape::allocatable,
+                    ResourceVector.ZERO);
+        }
+        return eligible.get(cluster).stream()
+                .mapToLong(shape -> (long) shape.count() * shape.allocatable().fitCount(pod))
+                .sum();
+    }
+
+    /**
+     * Returns the most pods that anti-affinity and host ports allow in a cluster.
+     *
+     * @param takenNodes the eligible nodes on which other pods exclude these
+     */
+    long podsBesideEachOther(int cluster, int takenNodes) {
+        long open = eligible.get(cluster).stream().mapToLong(NodeShape::count).sum() - takenNodes;
+        return open <= 0
+                ? 0
+                : constraints.exclusiveTopologies().stream()
+                        .mapToLong(key ->
+                                key.equals(PodExclusions.HOST) ? open : countDomains(cluster, key))
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+    }
+
+    /** A node that may lack the label takes any number of pods. */
+    private long countDomains(int cluster, String key) {
+        List<Map<String, String>> labels =
+                eligible.get(cluster).stream()
+                        .map(shape -> nodes.get(cluster).poolOf(shape).labels())
+                        .toList();
+        return labels.stream().allMatch(pool -> pool.containsKey(key))
+                ? labels.stream().map(pool -> pool.get(key)).distinct().count()
+                : Long.MAX_VALUE;
     }
 
     /**

@@ -11,11 +11,18 @@ import dev.portolan.model.workload.NodeConstraints;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
-/** A workload's reservation and observed usage on one cluster, which count as free for it. */
-record OwnResources(ResourceVector reserved, ResourceVector used) {
+/**
+ * A workload's reservation and observed usage on one cluster, which count as free for it.
+ *
+ * @param preempted the part of the usage that its victims would free
+ */
+record OwnResources(ResourceVector reserved, ResourceVector used, ResourceVector preempted) {
     static final OwnResources NONE = new OwnResources(ResourceVector.ZERO, ResourceVector.ZERO);
+
+    private OwnResources(ResourceVector reserved, ResourceVector used) {
+        this(reserved, used, ResourceVector.ZERO);
+    }
 
     /** Returns the resources by fleet index, including those that preemption would free. */
     static Map<Integer, OwnResources> byCluster(
@@ -32,7 +39,7 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
                     if (index >= 0
                             && !needsAlignment(
                                     demands.on(index).nodeConstraints(), fleet.member(index))) {
-                        add.accept(cluster, new OwnResources(freed, freed));
+                        add.accept(cluster, new OwnResources(freed, freed, freed));
                     }
                 });
         byCluster.remove(-1);
@@ -41,7 +48,16 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
 
     /** Nominated replicas, for which preemption is freeing capacity, count as reserved. */
     private static void collect(Placement placement, BiConsumer<ClusterName, OwnResources> add) {
-        Stream.concat(placement.spec().clusters().stream(), placement.status().nominated().stream())
+        placement
+                .spec()
+                .clusters()
+                .forEach(share ->
+                        add.accept(
+                                share.cluster(),
+                                new OwnResources(placement.heldBy(share), ResourceVector.ZERO)));
+        placement
+                .status()
+                .nominated()
                 .forEach(share ->
                         add.accept(
                                 share.cluster(),
@@ -64,7 +80,10 @@ record OwnResources(ResourceVector reserved, ResourceVector used) {
     }
 
     private OwnResources plus(OwnResources other) {
-        return new OwnResources(reserved.plus(other.reserved), used.plus(other.used));
+        return new OwnResources(
+                reserved.plus(other.reserved),
+                used.plus(other.used),
+                preempted.plus(other.preempted));
     }
 
     private static boolean needsAlignment(NodeConstraints constraints, MemberCluster member) {

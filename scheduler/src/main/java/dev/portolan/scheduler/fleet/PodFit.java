@@ -2,16 +2,19 @@ package dev.portolan.scheduler.fleet;
 
 import com.google.common.base.Joiner;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.scheduler.fleet.WorkloadFit.ScarcestResource;
 
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The number of pods of one size that fit on the nodes of a {@link FleetCapacity}. Pods are counted
@@ -31,6 +34,7 @@ final class PodFit {
 
     private final int[] maxPods;
     private final Map<Integer, OwnResources> ownResources;
+    private final Map<ClusterName, Integer> takenNodes;
 
     /**
      * @param claims the reservations on each cluster of {@code capacity}, including this workload's
@@ -39,7 +43,9 @@ final class PodFit {
             FleetCapacity capacity,
             List<ReservedCapacity> claims,
             ResourceVector pod,
-            Map<Integer, OwnResources> ownResources) {
+            Map<Integer, OwnResources> ownResources,
+            Map<ClusterName, Integer> takenNodes) {
+        this.takenNodes = takenNodes;
         this.capacity = capacity;
         this.claims = claims;
         this.pod = pod;
@@ -81,7 +87,18 @@ final class PodFit {
             Arrays.fill(maxPods, Integer.MAX_VALUE);
             return;
         }
-        long[] onNodes = capacity.podsFittingOnNodes(requested, amounts);
+        List<NodeConstraints.Part> parts = capacity.constraints().parts();
+        long[] onNodes =
+                parts.isEmpty()
+                        ? capacity.podsFittingOnNodes(requested, amounts)
+                        : IntStream.range(0, maxPods.length)
+                                .mapToLong(c ->
+                                        PartPacking.count(
+                                                parts,
+                                                capacity.nodes(c),
+                                                NodeShape::free,
+                                                pendingOfOthers(c)))
+                                .toArray();
         if (!capacity.constraints().exclusiveCpus().isEmpty()) {
             Arrays.setAll(
                     onNodes,
@@ -105,11 +122,29 @@ final class PodFit {
             ResourceVector pendingOfOthers = pendingOfOthers(c);
             if (onNodes[c] > 0
                     && pendingOfOthers.pods() > 0
+                    && parts.isEmpty()
                     && !capacity.constraints().needsAlignmentOn(capacity.shapes(c))) {
                 onNodes[c] -= capacity.podsDisplacedBy(pendingOfOthers, c, requested, amounts);
             }
-            maxPods[c] = Math.clamp(Math.min(onNodes[c], (long) inTotal), 0, Integer.MAX_VALUE);
+            maxPods[c] =
+                    Math.clamp(
+                            Math.min(Math.min(onNodes[c], (long) inTotal), exclusionLimit(c)),
+                            0,
+                            Integer.MAX_VALUE);
         }
+        // No eviction makes a node larger.
+        ownResources.forEach((c, own) -> {
+            if (!own.preempted().equals(ResourceVector.ZERO)) {
+                maxPods[c] = (int) Math.min(maxPods[c], capacity.podsFittingOnEmptyNodes(c, pod));
+            }
+        });
+    }
+
+    private long exclusionLimit(int cluster) {
+        return takenNodes.isEmpty() && capacity.constraints().exclusiveTopologies().isEmpty()
+                ? Long.MAX_VALUE
+                : capacity.podsBesideEachOther(
+                        cluster, takenNodes.getOrDefault(capacity.member(cluster).name(), 0));
     }
 
     /**
@@ -248,6 +283,16 @@ final class PodFit {
 
     private String describeMissingResource(int cluster) {
         String name = capacity.member(cluster).name().value();
+        if (!capacity.constraints().parts().isEmpty()) {
+            return "a replica of %s, with %s in all, does not fit on the nodes of %s"
+                    .formatted(
+                            MessageText.count(pod.pods(), "pod"),
+                            MessageText.list(pod.displayRequests()),
+                            name);
+        }
+        if (exclusionLimit(cluster) == 0) {
+            return "anti-affinity or a host port keeps the pod off every node of " + name;
+        }
         ResourceVector total = free(cluster);
         String scarce = pod.firstInsufficientResource(total);
         if (!scarce.isEmpty()) {

@@ -5,6 +5,7 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.policy.ReplicaRule;
 
 import java.time.Instant;
@@ -93,7 +94,13 @@ public final class SchedulingContext {
         int[] fitting = replicas.clone();
         for (ClusterReplicas share : current.spec().clusters()) {
             int c = fleet.indexOf(share.cluster());
-            if (c >= 0 && !current.spec().requestOf(share).covers(demands.on(c).request())) {
+            if (c >= 0 && request.workload().ref().isCronJob()) {
+                // Others may have taken the room of its next run.
+                fitting[c] =
+                        current.holdingReplicas(share) == 0 && fit.maxPods(c) < replicas[c]
+                                ? NOT_ASSIGNED
+                                : replicas[c];
+            } else if (c >= 0 && !current.spec().requestOf(share).covers(demands.on(c).request())) {
                 long reserved = current.spec().reservedBy(share).fitCount(demands.on(c).request());
                 fitting[c] = (int) Math.min(replicas[c], Math.max(reserved, fit.maxPods(c)));
             }
@@ -105,7 +112,7 @@ public final class SchedulingContext {
 
     private boolean mayMoveOutgrownReplicas() {
         return request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
-                && !request.workload().ref().isBatch()
+                && !request.workload().runsOnce()
                 && !request.workload().hasPersistentData();
     }
 
@@ -116,42 +123,27 @@ public final class SchedulingContext {
         }
     }
 
-    /**
-     * Unassigns replicas that have been pending or refused for too long, so that they are scheduled
-     * again.
-     */
+    /** Unassigns the replicas that a cluster has refused, so that they are scheduled again. */
     private void releaseStuckReplicas(Placement.ClusterStatus clusterStatus) {
         int cluster = fleet.indexOf(clusterStatus.cluster());
-        if (cluster < 0) {
+        if (cluster < 0 || clusterStatus.refusal().isEmpty() || isStartedBatch(clusterStatus)) {
             return;
         }
-        if (replicas[cluster] > 0
-                && clusterStatus
-                        .pendingDeadline()
-                        .filter(until -> !until.isAfter(now))
-                        .isPresent()) {
-            if (!isStartedBatch(clusterStatus)) {
-                // The report may still count pending pods that an earlier decision has moved.
-                replicas[cluster] =
-                        Math.min(
-                                replicas[cluster],
-                                Math.max(
-                                        clusterStatus.ready(),
-                                        replicas[cluster] - clusterStatus.pending()));
-            }
+        PodRefusal refusal = clusterStatus.refusal().orElseThrow();
+        if (!refusal.movesAt().isAfter(now)) {
+            capAtAccepted(cluster, refusal.accepted());
+        } else if (fleet.member(cluster).spec().nodeGroups().isEmpty()
+                && !request.workload().hasPersistentData()) {
+            // Further pods would wait too, and no new node or volume is on its way.
             stuck.set(cluster);
         }
-        clusterStatus
-                .refusal()
-                .filter(refusal -> !refusal.movesAt().isAfter(now))
-                .ifPresent(refusal -> capAtAccepted(cluster, refusal.accepted()));
     }
 
     /**
      * A Job moves only as a unit, so one running or succeeded pod keeps its whole share in place.
      */
     private boolean isStartedBatch(Placement.ClusterStatus clusterStatus) {
-        return request.workload().ref().isBatch()
+        return request.workload().runsOnce()
                 && (clusterStatus.ready() > 0 || clusterStatus.observed().pods() > 0);
     }
 

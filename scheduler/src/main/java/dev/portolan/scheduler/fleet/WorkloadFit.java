@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.fleet;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.cluster.NodePool;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  */
 public final class WorkloadFit {
     private final FleetIndex fleet;
+    private final Map<ClusterName, Integer> takenNodes;
     private final Fits common;
 
     /** The clusters whose pods differ from the template's. Each is a fleet of its own. */
@@ -42,16 +44,22 @@ public final class WorkloadFit {
             List<ReservedCapacity> claims,
             PlacementRequest request,
             MemberDemands demands) {
+        takenNodes = request.takenNodes();
         ResourceVector pod = request.workload().request();
         NodeConstraints constraints = request.workload().nodeConstraints();
         Map<Integer, OwnResources> own = OwnResources.byCluster(fleet, request, demands);
-        var existing = new PodFit(fleet.capacity(constraints), claims, pod, own);
+        var existing = new PodFit(fleet.capacity(constraints), claims, pod, own, takenNodes);
         this.fleet = fleet;
         this.common =
                 new Fits(
                         existing,
                         fleet.hasNodeGroups()
-                                ? new PodFit(fleet.maxCapacity(constraints), claims, pod, own)
+                                ? new PodFit(
+                                        fleet.maxCapacity(constraints),
+                                        claims,
+                                        pod,
+                                        own,
+                                        takenNodes)
                                 : existing,
                         0);
         for (int c : demands.overridden()) {
@@ -74,7 +82,8 @@ public final class WorkloadFit {
                                         List.of(member), List.of(nodes), demand.nodeConstraints()),
                                 List.of(claim),
                                 demand.request(),
-                                Map.of(0, own));
+                                Map.of(0, own),
+                                takenNodes);
         PodFit existing = fitOn.apply(MemberNodes.existing(member));
         return new Fits(
                 existing,

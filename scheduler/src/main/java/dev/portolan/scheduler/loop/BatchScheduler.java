@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -7,6 +8,7 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.time.CronSchedule;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.batch.SchedulingOrder;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
@@ -21,7 +23,9 @@ import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -43,6 +48,9 @@ import java.util.stream.Stream;
  * rest. Not thread-safe.
  */
 final class BatchScheduler {
+    /** The time that a CronJob gets to move before a run. */
+    private static final Duration RUN_LEAD = Duration.ofSeconds(30);
+
     private final PlacementDecider decider;
     private final ClusterCache cache;
     private final WorkloadCache workloads;
@@ -67,6 +75,9 @@ final class BatchScheduler {
     private final GracePeriodTimers nominationGrace = new GracePeriodTimers();
 
     private final GracePeriodTimers removalDelays = new GracePeriodTimers();
+
+    /** The ends of turns, and the next runs of CronJobs. */
+    private final GracePeriodTimers reviews = new GracePeriodTimers();
 
     /** Empty in a what-if query, which shows the outcome after any delay and approval. */
     private final Optional<IndirectRemovals> removals;
@@ -101,6 +112,8 @@ final class BatchScheduler {
     void clear() {
         dependencyGrace.clear();
         nominationGrace.clear();
+        reviews.clear();
+        view.line().clear();
         formerPolicies.recheckAll();
         removals.ifPresent(IndirectRemovals::clear);
     }
@@ -110,6 +123,9 @@ final class BatchScheduler {
         nominationGrace.remove(placement);
         removals.ifPresent(held -> held.forget(placement));
         workQueue.forget(placement);
+        reviews.cancelWakeUp(placement);
+        commitBuilder.forget(placement);
+        view.line().release(placement).ifPresent(_ -> workQueue.onCapacityFreed());
     }
 
     /**
@@ -117,7 +133,7 @@ final class BatchScheduler {
      * just expired.
      */
     List<ResourceKey> pollExpired(Instant now) {
-        return Stream.of(dependencyGrace, nominationGrace, removalDelays)
+        return Stream.of(dependencyGrace, nominationGrace, removalDelays, reviews)
                 .flatMap(timers -> timers.pollExpired(now).stream())
                 .toList();
     }
@@ -131,7 +147,7 @@ final class BatchScheduler {
     }
 
     Optional<Instant> nextDeadline() {
-        return Stream.of(dependencyGrace, nominationGrace, removalDelays)
+        return Stream.of(dependencyGrace, nominationGrace, removalDelays, reviews)
                 .flatMap(timers -> timers.nextDeadline().stream())
                 .min(Instant::compareTo);
     }
@@ -235,16 +251,22 @@ final class BatchScheduler {
             Instant now,
             List<SchedulingEffect.Commit> effects) {
         List<ResourceKey> order = schedulingOrder(selected);
-        for (ResourceKey key : order) {
-            SelectedWorkload candidate = require(selected, key);
-            // A workload that was just preempted is in flight, and is rescheduled after that
-            // commit.
-            if (!gangs.needsInitialPlacement(key) && !inFlight.contains(key)) {
-                dependencyGrace.remove(key);
-                Plan plan = view.decide(decider, candidate.workload(), candidate.policy(), now);
-                effects.addAll(commitOrHold(key, candidate, plan, term, now));
-            }
-        }
+        Consumer<ResourceKey> reschedule =
+                key -> {
+                    SelectedWorkload candidate = require(selected, key);
+                    // A workload that was just preempted is in flight, and is rescheduled after
+                    // that commit.
+                    if (!gangs.needsInitialPlacement(key) && !inFlight.contains(key)) {
+                        dependencyGrace.remove(key);
+                        Plan plan =
+                                view.decide(decider, candidate.workload(), candidate.policy(), now);
+                        effects.addAll(commitOrHold(key, candidate, plan, term, now));
+                    }
+                };
+        order.stream().filter(key -> !cache.unplaced().contains(key)).forEach(reschedule);
+        view.line()
+                .forEachInOrder(
+                        order.stream().filter(cache.unplaced()::contains).toList(), reschedule);
         new InitialPlacementBatch(decider, view, inFlight, gangs, selected, now)
                 .schedule(
                         order.stream().filter(gangs::needsInitialPlacement).toList(),
@@ -255,10 +277,11 @@ final class BatchScheduler {
 
     private List<SchedulingEffect.Commit> commitOrHold(
             ResourceKey key, SelectedWorkload candidate, Plan plan, Term term, Instant now) {
+        planReview(key, candidate, plan, now);
         if (candidate.policy().isFormer()) {
             workQueue.onDecision(key, plan);
             Placement current = cache.placement(key).orElseThrow();
-            return PlannedLoss.of(current, plan, cache, now)
+            return PlannedLoss.of(current, plan, cache)
                     .neededPartOf(plan, current)
                     .map(part -> commitBuilder.build(key, candidate, part, term, now))
                     .orElseGet(() -> deselect(key, term, now).stream().toList());
@@ -282,6 +305,49 @@ final class BatchScheduler {
                 .or(() -> commitBuilder.hold(key, policy, Optional.of(held.hold()), term, now))
                 .stream()
                 .toList();
+    }
+
+    /** Renews or ends a Job's turn, and looks at a CronJob again just before it needs room. */
+    private void planReview(ResourceKey key, SelectedWorkload candidate, Plan plan, Instant now) {
+        Workload workload = candidate.workload();
+        if (!workload.runsOnce() && !workload.ref().isCronJob()) {
+            return;
+        }
+        Optional<ClusterName> former = view.line().release(key);
+        boolean waits =
+                (plan.clusters().isEmpty() || (plan.unplaced() > 0 && findsNoRoom(key)))
+                        && workload.gang().isEmpty()
+                        && !candidate.isIdle();
+        Optional<Instant> review =
+                waits
+                        ? view.takeTurn(decider, candidate, former, now)
+                        : beforeNextRun(candidate.template().content(), now);
+        review.ifPresent(time -> reviews.wakeAt(key, time));
+        if (former.isPresent() && review.isEmpty()) {
+            workQueue.onCapacityFreed();
+        }
+    }
+
+    private boolean findsNoRoom(ResourceKey key) {
+        return cache.placement(key).stream()
+                .flatMap(placement -> placement.status().clusters().stream())
+                .flatMap(report -> report.refusal().stream())
+                .anyMatch(refusal -> refusal.retryAt().isEmpty() && refusal.nodes() == 0);
+    }
+
+    private static Optional<Instant> beforeNextRun(Document template, Instant now) {
+        try {
+            ZoneId zone =
+                    CronSchedule.parseTimeZone(
+                            template.optionalText("spec", "timeZone").orElse("UTC"));
+            return template.optionalText("spec", "schedule")
+                    .flatMap(
+                            schedule -> CronSchedule.parse(schedule).next(now.plus(RUN_LEAD), zone))
+                    .map(run -> run.minus(RUN_LEAD));
+        } catch (IllegalArgumentException _) {
+            return Optional
+                    .empty(); // Only the member knows when an interval such as `@every 1h` ends.
+        }
     }
 
     private static SelectedWorkload require(

@@ -114,7 +114,7 @@ final class IndirectRemovals {
 
     private Optional<Held> review(
             Placement current, PlacementPolicy policy, Plan plan, Instant now) {
-        var loss = PlannedLoss.of(current, plan, cache, now);
+        var loss = PlannedLoss.of(current, plan, cache);
         if (loss.kept().isEmpty()) {
             return Optional.empty();
         }

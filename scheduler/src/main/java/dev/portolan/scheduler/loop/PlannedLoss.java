@@ -9,7 +9,6 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  */
 record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUrgent) {
 
-    static PlannedLoss of(Placement current, Plan plan, ClusterCache cache, Instant now) {
+    static PlannedLoss of(Placement current, Plan plan, ClusterCache cache) {
         // A protected workload follows its volumes.
         if (cache.protectedVolumes().applicationFor(current.workload()).isPresent()) {
             return new PlannedLoss(List.of(), 0, true);
@@ -68,7 +67,7 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
             if (!leaves && missing <= 0) {
                 continue;
             }
-            if (mustLeave(share.cluster(), current, plan, cache, now)) {
+            if (mustLeave(share.cluster(), current, plan, cache)) {
                 evacuates = true;
             } else if (leaves || shortfall > 0) {
                 kept.add(
@@ -90,7 +89,7 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
 
     /** Returns true if a drain or a failure takes replicas off a member. */
     private static boolean mustLeave(
-            ClusterName name, Placement current, Plan plan, ClusterCache cache, Instant now) {
+            ClusterName name, Placement current, Plan plan, ClusterCache cache) {
         MemberCluster member = cache.members().get(name);
         return member == null
                 || member.lostSince().isPresent()
@@ -99,10 +98,9 @@ record PlannedLoss(List<ClusterReplicas> kept, int stoppedReplicas, boolean isUr
                 || current.status().clusters().stream()
                         .filter(report -> report.cluster().equals(name))
                         .anyMatch(report ->
-                                report.refusal().isPresent()
-                                        || report.pendingDeadline()
-                                                .filter(at -> !now.isBefore(at))
-                                                .isPresent());
+                                report.refusal()
+                                        .filter(refusal -> refusal.retryAt().isEmpty())
+                                        .isPresent());
     }
 
     private static boolean hasNewNeeds(Placement current, Workload workload) {

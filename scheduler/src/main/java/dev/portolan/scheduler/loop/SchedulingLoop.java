@@ -127,9 +127,11 @@ public final class SchedulingLoop {
         if (term.isEmpty()) {
             return new SchedulingStep(List.of(), Optional.empty());
         }
-        RetryQueue.DueRetries dueRetries = retries.pollDue(now);
-        workQueue.addAll(dueRetries.placements());
-        if (dueRetries.anyReleasesCapacity()) {
+        List<ResourceKey> dueRetries = retries.pollDue(now);
+        workQueue.addAll(dueRetries);
+        if (!dueRetries.isEmpty()) {
+            // Other decisions have counted on what the failed commits held or released.
+
             workQueue.onCapacityFreed();
         }
 
@@ -307,9 +309,9 @@ public final class SchedulingLoop {
     }
 
     private void retryWithBackoff(ResourceKey placement, Instant now) {
-        boolean releasesCapacity = inFlight.releasesReplicas(placement, cache.placement(placement));
+
         inFlight.remove(placement);
-        retries.schedule(placement, releasesCapacity, now);
+        retries.schedule(placement, now);
     }
 
     /** Returns the event to record if the input reports the outcome of a commit. */
@@ -365,11 +367,13 @@ public final class SchedulingLoop {
                 workQueue.poll(freeSlots, now).stream()
                         .filter(key -> isScheduled.test(key.namespace()))
                         .toList();
+        keys.forEach(key -> view.line().onQueued(key, now));
         WorkloadSelector.Batch batch = selector.select(keys, now);
         List<ResourceKey> gangMembers = scheduler.missingGangMembers(batch.selected());
         gangMembers.forEach(workQueue::remove);
         batch.add(selector.select(gangMembers, now));
         batch.dropped().forEach(scheduler::forget);
+
         batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
         batch.deselected()
                 .forEach(key -> scheduler.deselect(key, leaderTerm, now).ifPresent(effects::add));
@@ -383,6 +387,7 @@ public final class SchedulingLoop {
                 scheduler.schedule(batch.selected(), leaderTerm, now);
         effects.addAll(batch.effects());
         effects.addAll(commits);
+        batch.selected().values().forEach(candidate -> warnIfUncallable(candidate, effects));
         for (ResourceKey key : keys) {
             if (skipped.contains(key) && !awaitingPlugins.contains(key)) {
                 if (workloads.readManifestIfUnknown(key)) {
@@ -399,6 +404,19 @@ public final class SchedulingLoop {
         }
         boolean full = inFlight.size() >= MAX_IN_FLIGHT;
         return !full && workQueue.hasReady();
+    }
+
+    private void warnIfUncallable(
+            WorkloadCache.SelectedWorkload candidate, List<SchedulingEffect> effects) {
+        if (!candidate.workload().serves().isEmpty() && view.isUncallable(candidate.workload())) {
+            effects.add(
+                    new SchedulingEffect.RecordEvent(
+                            candidate.template(),
+                            EventSink.Severity.Warning,
+                            "NotCallable",
+                            "its Service is exported, but it runs only in members whose gateway has"
+                                    + " no address, so no other member can call it"));
+        }
     }
 
     /**

@@ -112,7 +112,7 @@ public final class ClusterSupply {
     private static void addReservations(
             Placement placement, Map<String, ResourceVector> byCluster) {
         for (var share : placement.spec().clusters()) {
-            byCluster.put(share.cluster().value(), placement.spec().reservedBy(share));
+            byCluster.put(share.cluster().value(), placement.heldBy(share));
         }
         for (Placement.ClusterStatus status : placement.status().clusters()) {
             byCluster.merge(status.cluster().value(), status.observed(), ResourceVector::max);

@@ -140,7 +140,12 @@ final class NodeGroupsTest {
                                         .put("cluster", "auto")
                                         .put("ready", 2)
                                         .put("pending", 2)
-                                        .put("pendingSince", harness.now().toString())));
+                                        .putObject("refusal")
+                                        .put("accepted", 2)
+                                        .put("since", harness.now().toString())
+                                        .put(
+                                                "movesAt",
+                                                harness.now().plusSeconds(300).toString())));
 
         assertThat(harness.advanceTime(Duration.ofMinutes(4)).replicasByCluster(WEB))
                 .hasToString("{auto=4, fixed=4}");

@@ -64,8 +64,8 @@ final class OverriddenDemandTest {
                 .allMatch(share -> share.request().isEmpty());
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
-                        "gets 2 of 8 replicas, each requesting 3 cpu and 64Mi memory after"
-                                + " overrides; has room for 2 replicas");
+                        "gets 2 of 8 replicas, each requesting 3 cpu and 64Mi memory in this"
+                                + " member; has room for 2 replicas");
 
         harness.with(aPolicy("other").selecting("apps/v1", "Deployment", "other").onClusters("lon"))
                 .apply(deployment("other", 5, "1"));

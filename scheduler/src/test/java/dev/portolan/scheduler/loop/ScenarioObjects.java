@@ -4,6 +4,7 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.scheduler.Scheduler;
@@ -20,7 +21,7 @@ final class ScenarioObjects {
 
     /** Returns a member with single-core nodes. */
     static MemberClusterFixture member(String name, int nodes) {
-        return aCluster(name).withNodes(nodes, 1, 4);
+        return aCluster(name).withApi("batch/v1/CronJob").withNodes(nodes, 1, 4);
     }
 
     static Document priorityClass(String name, int value) {
@@ -47,5 +48,30 @@ final class ScenarioObjects {
                      {"name": "main", "resources": {"requests": {"cpu": "%3$s", "memory": "64Mi"}}}]}}}}
                 """
                         .formatted(name, replicas, cpu, priority));
+    }
+
+    /** Returns a Job whose pods each take one core. */
+    static Document job(String name, int pods) {
+        return deployment(name, pods, "1", "")
+                .edit(root ->
+                        root.put("apiVersion", "batch/v1")
+                                .put("kind", "Job")
+                                .withObject("/spec")
+                                .put("parallelism", pods)
+                                .remove("replicas"));
+    }
+
+    /** Returns an object with further fields, given as JSON with single quotes. */
+    static Document with(Document object, String pointer, String fields) {
+        return object.edit(root ->
+                root.withObject(pointer)
+                        .setAll(Document.parse(fields.replace('\'', '"')).mutableCopy()));
+    }
+
+    static PolicyFixture batchPolicy() {
+        return aPolicy("batch")
+                .dividing(ReplicaRule.Division.Capacity)
+                .selecting("batch/v1", "Job")
+                .selecting("batch/v1", "CronJob");
     }
 }

@@ -206,6 +206,41 @@ spec:
                           freeCpus: {type: array, items: {type: integer, format: int32}, description: The CPUs of each NUMA node that no container has pinned.}
                           podScope: {type: boolean, description: Whether all containers of a pod must share a NUMA node.}
                           spanAbove: {type: integer, format: int32, description: "Under the policy restricted, the number of CPUs above which a request may span NUMA nodes."}
+                admission:
+                  type: object
+                  description: The objects by which the cluster changes or refuses pods.
+                  properties:
+                    priorityClasses: {type: array, items: {type: string}, description: The names of its PriorityClasses. Absent if unknown.}
+                    runtimeClasses:
+                      type: object
+                      description: Its RuntimeClasses, each with overhead, nodeSelector and tolerations. Absent if unknown.
+                      x-kubernetes-preserve-unknown-fields: true
+                    defaultRequests:
+                      type: object
+                      description: The requests that its LimitRanges give a container, by namespace.
+                      additionalProperties: {$ref: dev.portolan.Resources}
+                devices:
+                  type: object
+                  description: The cluster's devices for Dynamic Resource Allocation. Absent if unknown.
+                  properties:
+                    classes:
+                      type: array
+                      description: Its DeviceClasses.
+                      items:
+                        type: object
+                        properties:
+                          name: {type: string, description: The name of the class.}
+                          selectors: {type: array, items: {type: string}, description: Its CEL expressions.}
+                    drivers:
+                      type: array
+                      description: The drivers of its ResourceSlices.
+                      items:
+                        type: object
+                        properties:
+                          name: {type: string, description: The name of the driver.}
+                          models: {type: array, items: {type: object, additionalProperties: {type: string}}, description: The attributes and capacities of at most 16 different devices.}
+                          omitted: {type: array, items: {type: string}, description: The properties with too many values to list.}
+                          counted: {type: boolean, description: Whether nodeShapes counts the devices as the resource devices.portolan.dev/DRIVER.}
                 nodePools:
                   type: array
                   description: The labels and taints of the cluster's nodes, in at most 32 groups.

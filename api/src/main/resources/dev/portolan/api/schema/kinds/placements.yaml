@@ -120,17 +120,20 @@ spec:
                       observed: {$ref: dev.portolan.Resources, description: The resources that the workload's pods use in the cluster.}
                       message: {type: string, description: The reason why the workload is not applied or not ready.}
                       pending: {type: integer, format: int32, description: The number of unschedulable pods.}
-                      pendingSince: {type: string, format: date-time, description: The time at which the first pod became unschedulable. The replicas are rescheduled five minutes later.}
+                      idle: {type: integer, format: int32, minimum: 0, description: "The assigned replicas of a Job that need no pod, because it is suspended or nearly done."}
                       notApplied: {type: string, enum: [Waiting, OverrideFailed, AlreadyExists, Invalid, WriteFailed], description: The reason why the object or a dependency is not applied. The message has the details.}
                       refusal:
                         type: object
-                        description: Present if the cluster refuses to create pods, or did so recently.
+                        description: Present if the cluster does not create pods or finds no node for them, or has done so.
                         required: [since]
                         properties:
-                          accepted: {type: integer, format: int32, minimum: 0, description: The number of pods that the cluster did create. Its share of the replicas is limited to this.}
+                          accepted: {type: integer, format: int32, minimum: 0, description: The number of pods that the cluster did take. Its share of the replicas is limited to this.}
                           message: {type: string, description: The cluster's error message.}
-                          since: {type: string, format: date-time, description: The time at which the refusal was first seen. The refused replicas move 15 seconds later.}
-                          retryAt: {type: string, format: date-time, description: The time from which the cluster may get more replicas again.}
+                          since: {type: string, format: date-time, description: The time at which the refusal was first seen.}
+                          movesAt: {type: string, format: date-time, description: The time from which the refused replicas move.}
+                          podDigest: {type: string, description: A digest of the refused pod template. The limit ends when that changes.}
+                          nodes: {type: integer, format: int32, description: The nodes that seemed to have room for a pod. The limit ends when there are more.}
+                          retryAt: {type: string, format: date-time, description: The time from which replicas that have no other place may try the cluster again.}
                 history:
                   type: array
                   description: The recent decisions, newest first.

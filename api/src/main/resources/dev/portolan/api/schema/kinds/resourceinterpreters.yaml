@@ -27,8 +27,10 @@ spec:
               properties:
                 replicasPath: {type: string, description: "The field that holds the replica count, such as .spec.size. Each member gets its share there. Defaults to specReplicasPath of the scale subresource. Without either, an object counts as one replica."}
                 podTemplate: {type: string, description: "An expression that returns the pod template of one replica. It gives the requests, node constraints, labels and dependencies."}
+                parts: {type: string, description: "An expression that returns the pods of a replica that has several, as a list of maps with count and template. It replaces podTemplate and requests, and the default of replicasPath."}
                 requests: {type: string, description: "An expression that returns the requests of one replica, as a map from resource name to quantity. It replaces those of podTemplate."}
                 dependencies: {type: string, description: "An expression that returns further objects to bring along, as a list of maps with kind and name. The kinds are ConfigMap, Secret, PersistentVolumeClaim, Service and ServiceAccount."}
                 readyReplicas: {type: string, description: "An expression that returns the ready replicas of a member's copy. Defaults to the number of ready pods that the copy owns."}
                 healthy: {type: string, description: "An expression that returns whether a member's copy works. If it is false, no replica of the copy is ready. If it is true and readyReplicas is not set, all are."}
+                finished: {type: string, description: "An expression that returns whether a member's copy has completed or failed for good. If it is set, objects run once, like Jobs."}
                 status: {type: string, description: "An expression that returns a map of fields for the template's status. The variable copies lists the members' copies that have a status."}

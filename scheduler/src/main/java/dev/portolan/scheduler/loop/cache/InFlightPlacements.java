@@ -1,6 +1,5 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -68,18 +67,6 @@ public final class InFlightPlacements {
                                                 .hold()
                                                 .equals(inFlight.status().hold()))
                         .isPresent();
-    }
-
-    /** Returns true if the key is in flight with fewer replicas than the stored placement. */
-    public boolean releasesReplicas(ResourceKey key, Optional<Placement> stored) {
-        Placement inFlight = placements.get(key);
-        return inFlight != null
-                && stored.filter(placement -> totalReplicas(placement) > totalReplicas(inFlight))
-                        .isPresent();
-    }
-
-    private static int totalReplicas(Placement placement) {
-        return ClusterReplicas.total(placement.spec().clusters());
     }
 
     public void forEach(BiConsumer<ResourceKey, Placement> visitor) {

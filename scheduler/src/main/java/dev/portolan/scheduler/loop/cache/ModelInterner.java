@@ -98,6 +98,7 @@ public final class ModelInterner {
                 workload.partition(),
                 intern(workload.request()),
                 intern(workload.nodeConstraints()),
+                intern(workload.traits()),
                 intern(workload.apis()),
                 intern(workload.volumes()),
                 intern(workload.calls()),

@@ -68,7 +68,14 @@ public final class WorkloadCache {
 
     /** A template, the workload parsed from it, and the policy that selects it. */
     public record SelectedWorkload(
-            StoredObject template, Workload workload, PlacementPolicy policy) {}
+            StoredObject template, Workload workload, PlacementPolicy policy) {
+        /** Returns true for a CronJob or a suspended Job, for which nothing has to make room. */
+        public boolean isIdle() {
+            return workload.ref().isCronJob()
+                    || (workload.runsOnce()
+                            && template.content().at("spec", "suspend").asBoolean());
+        }
+    }
 
     public WorkloadCache(ClusterCache cache, ChangeTracker changes) {
         this.cache = cache;

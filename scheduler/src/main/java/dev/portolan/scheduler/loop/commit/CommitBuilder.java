@@ -128,6 +128,11 @@ public final class CommitBuilder {
         return commits;
     }
 
+    /** Forgets the preemptions of a placement that is gone. */
+    public void forget(ResourceKey key) {
+        preemption.forget(key);
+    }
+
     /**
      * Returns the commit that leaves the decision as it is and says why, or empty if that is done
      * or in flight. The placement and its template must exist.

@@ -1,6 +1,11 @@
 package dev.portolan.scheduler.loop.preemption;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Table;
+
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -9,7 +14,10 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.NodeConstraints;
+import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.SuspendedWorkloads;
@@ -22,6 +30,7 @@ import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +56,22 @@ public final class PreemptionPlanner {
     private static final int MAX_CANDIDATES = 2_000;
     private static final int MAX_REPRIEVE_ATTEMPTS = 32;
 
+    /**
+     * The evictions in one member that may fail to make room, because the victims' nodes are
+     * unknown.
+     */
+    private static final int MAX_FAILED_ROUNDS = 3;
+
+    /** The circumstances under which a nomination has come to nothing. */
+    private record Round(
+            Workload preemptor, int unplaced, ClusterName cluster, ResourceVector allocatable) {}
+
+    /**
+     * @param last the revision of the latest; workloads that came after it are still tried
+     */
+    private record Failures(int count, Revision last) {}
+
+    private final Table<ResourceKey, Round, Failures> failedRounds = HashBasedTable.create();
     private final PlacementDecider decider;
     private final ClusterCache cache;
     private final WorkloadCache workloads;
@@ -61,14 +86,22 @@ public final class PreemptionPlanner {
 
     /** Replicas of one placement to evict from one cluster. */
     public record Victim(Placement placement, ClusterName cluster, int replicas) {
-        /** Returns the resources that the eviction frees. */
+        /** Returns the resources that the eviction frees. The replicas that hold none go first. */
         ResourceVector freed() {
-            return placement.spec().clusters().stream()
-                    .filter(share -> share.cluster().equals(cluster))
-                    .findFirst()
-                    .map(placement.spec()::requestOf)
-                    .orElseThrow()
-                    .times(replicas);
+            ClusterReplicas share =
+                    placement.spec().clusters().stream()
+                            .filter(found -> found.cluster().equals(cluster))
+                            .findFirst()
+                            .orElseThrow();
+            return placement
+                    .spec()
+                    .requestOf(share)
+                    .times(
+                            Math.max(
+                                    0,
+                                    replicas
+                                            - share.replicas()
+                                            + placement.holdingReplicas(share)));
         }
     }
 
@@ -115,6 +148,7 @@ public final class PreemptionPlanner {
     public PreemptionResult selectVictims(
             ResourceKey key, SelectedWorkload preemptor, Plan plan, Instant now) {
         if (plan.unplaced() == 0) {
+            forget(key);
             nominationGrace.remove(key);
             return PreemptionResult.NONE;
         }
@@ -131,13 +165,38 @@ public final class PreemptionPlanner {
         if (nominationValid || (nominee.isPresent() && nominationGrace.shouldWait(key, now))) {
             return new PreemptionResult(nominee.get().status().nominated(), List.of());
         }
+        Map<Round, Failures> failures = failedRounds.row(key);
+        failures.keySet()
+                .removeIf(round -> !round.equals(roundIn(round.cluster(), preemptor, plan)));
+        for (ClusterReplicas share :
+                nominee.map(failed -> failed.status().nominated()).orElse(List.of())) {
+            failures.compute(
+                    roundIn(share.cluster(), preemptor, plan),
+                    (_, past) ->
+                            new Failures(past == null ? 1 : past.count() + 1, cache.revision()));
+        }
         int priority = preemptor.workload().priority().value();
         if (!preemptor.workload().priority().preempts()
                 || preemptor.workload().gang().isPresent()
+                || preemptor.isIdle()
                 || workloads.countBelow(priority) == 0) {
             return PreemptionResult.NONE;
         }
         return searchVictims(key, preemptor, plan, nominee.isPresent(), now);
+    }
+
+    public void forget(ResourceKey key) {
+        failedRounds.row(key).clear();
+    }
+
+    private Round roundIn(ClusterName cluster, SelectedWorkload preemptor, Plan plan) {
+        return new Round(
+                preemptor.workload(),
+                plan.unplaced(),
+                cluster,
+                Optional.ofNullable(cache.members().get(cluster))
+                        .map(member -> member.status().allocatable())
+                        .orElse(ResourceVector.ZERO));
     }
 
     private PreemptionResult searchVictims(
@@ -171,7 +230,7 @@ public final class PreemptionPlanner {
                                                 && (inFlight.contains(placement.key())
                                                         || isShrinking(placement, now))),
                         now);
-        List<Victim> candidates = candidates(preemptor.workload().priority().value(), plan);
+        List<Victim> candidates = candidates(plan, failedRounds.row(key));
         int minUnplaced = unplacedWithout(search, candidates);
         if (minUnplaced >= plan.unplaced()) {
             return PreemptionResult.NONE;
@@ -224,7 +283,8 @@ public final class PreemptionPlanner {
      * Returns the preemptible units: those within their budgets first, then by lowest priority and
      * largest pods.
      */
-    private List<Victim> candidates(int preemptorPriority, Plan plan) {
+    private List<Victim> candidates(Plan plan, Map<Round, Failures> failures) {
+        int preemptorPriority = plan.workload().priority().value();
         Set<ClusterName> excluded =
                 plan.verdicts().stream()
                         .filter(verdict -> !verdict.refusedBy().isEmpty() && !verdict.lacksRoom())
@@ -254,6 +314,10 @@ public final class PreemptionPlanner {
                 List<ClusterReplicas> shares =
                         placement.spec().clusters().stream()
                                 .filter(share -> !excluded.contains(share.cluster()))
+                                .filter(share -> placement.holdingReplicas(share) > 0)
+                                .filter(share -> !wasOfNoUse(key, share.cluster(), failures))
+                                .filter(share ->
+                                        mayShareNodes(plan.workload(), key, share.cluster()))
                                 .toList();
                 for (ClusterReplicas unit : PreemptionUnits.of(template.get(), shares, remaining)) {
                     var victim = new Victim(placement, unit.cluster(), unit.replicas());
@@ -268,6 +332,29 @@ public final class PreemptionPlanner {
         }
         candidates.addAll(overBudget);
         return candidates;
+    }
+
+    private boolean wasOfNoUse(
+            ResourceKey victim, ClusterName cluster, Map<Round, Failures> failures) {
+        return Maps.filterKeys(failures, round -> round.cluster().equals(cluster)).values().stream()
+                .anyMatch(past ->
+                        past.count() >= MAX_FAILED_ROUNDS
+                                && !cache.get(victim).orElseThrow().created().isAfter(past.last()));
+    }
+
+    private boolean mayShareNodes(Workload preemptor, ResourceKey victim, ClusterName cluster) {
+        NodeConstraints wanted = preemptor.demandOn(cluster).nodeConstraints();
+        NodeConstraints taken =
+                workloads
+                        .get(victim)
+                        .filter(_ -> !workloads.mayBePatched(victim))
+                        .map(Workload::nodeConstraints)
+                        .orElse(NodeConstraints.NONE);
+        MemberCluster member = cache.members().get(cluster);
+        return member == null
+                || member.status().nodePools().isEmpty()
+                || member.status().nodePools().stream()
+                        .anyMatch(pool -> wanted.allows(pool) && taken.selects(pool));
     }
 
     /**
@@ -291,18 +378,8 @@ public final class PreemptionPlanner {
 
     /** Drops victims that turn out to be unnecessary, starting with the highest priority. */
     private List<Victim> reprieve(Search search, List<Victim> victims, int minUnplaced) {
-        Map<Object, Victim> groups = new LinkedHashMap<>();
-        for (Victim victim : victims) {
-            groups.merge(
-                    List.of(victim.placement().key(), victim.cluster()),
-                    victim,
-                    (first, second) ->
-                            new Victim(
-                                    first.placement(),
-                                    first.cluster(),
-                                    first.replicas() + second.replicas()));
-        }
-        List<Victim> chosen = new ArrayList<>(groups.values());
+
+        List<Victim> chosen = new ArrayList<>(merged(victims));
         for (int i = chosen.size() - 1, tried = 0;
                 i >= 0 && tried < MAX_REPRIEVE_ATTEMPTS;
                 i--, tried++) {
@@ -314,13 +391,29 @@ public final class PreemptionPlanner {
         return chosen;
     }
 
+    /** Returns one victim for each placement and cluster. */
+    private static Collection<Victim> merged(List<Victim> victims) {
+        Map<Object, Victim> groups = new LinkedHashMap<>();
+        for (Victim victim : victims) {
+            groups.merge(
+                    List.of(victim.placement().key(), victim.cluster()),
+                    victim,
+                    (first, second) ->
+                            new Victim(
+                                    first.placement(),
+                                    first.cluster(),
+                                    first.replicas() + second.replicas()));
+        }
+        return groups.values();
+    }
+
     private int unplacedWithout(Search search, List<Victim> victims) {
         return planWithout(search, victims).unplaced();
     }
 
     private Plan planWithout(Search search, List<Victim> victims) {
         Map<ClusterName, ResourceVector> freedCapacity = new TreeMap<>(search.terminating());
-        for (Victim victim : victims) {
+        for (Victim victim : merged(victims)) {
             freedCapacity.merge(victim.cluster(), victim.freed(), ResourceVector::plus);
         }
         return view.decide(

@@ -1,12 +1,14 @@
 package dev.portolan.scheduler.loop.queue;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.DeviceCatalog;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodeGroup;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.cluster.PodAdmission;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 
@@ -43,6 +45,9 @@ record ClusterDigest(
         List<String> offeredStorage,
         List<NodePool> nodePools,
         List<NodeGroup> nodeGroups,
+        Optional<DeviceCatalog> devices,
+        List<String> priorityClasses,
+        Optional<Map<String, PodAdmission.RuntimeClass>> runtimeClasses,
         Map<String, Long> freeTenths,
         Map<ClusterName, Double> latencyMillis)
         implements ClusterDigestBuilder.With {
@@ -82,6 +87,9 @@ record ClusterDigest(
                 member.status().storage().stream().map(MemberStorageClass::name).sorted().toList(),
                 member.status().nodePools(),
                 member.spec().nodeGroups(),
+                member.status().devices(),
+                member.status().admission().priorityClasses(),
+                member.status().admission().runtimeClasses(),
                 freeTenths(member),
                 latencyMillis);
     }

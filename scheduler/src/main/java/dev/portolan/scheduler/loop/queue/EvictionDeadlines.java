@@ -6,7 +6,6 @@ import com.google.common.collect.TreeMultimap;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -100,10 +99,8 @@ public final class EvictionDeadlines {
 
     private static Stream<Instant> ofBlockedPods(Placement placement) {
         return placement.status().clusters().stream()
-                .flatMap(report ->
-                        Stream.concat(
-                                report.pendingDeadline().stream(),
-                                report.refusal().map(PodRefusal::movesAt).stream()));
+                .flatMap(report -> report.refusal().stream())
+                .map(refusal -> refusal.retryAt().orElse(refusal.movesAt()));
     }
 
     private Stream<Instant> ofLoss(Placement placement) {

@@ -1,11 +1,13 @@
 package dev.portolan.scheduler.loop.queue;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.TreeMultimap;
 
 import dev.portolan.model.resource.ResourceKey;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +29,8 @@ public final class GracePeriodTimers {
     /** The keys that {@link #pollExpired} has not returned yet. */
     private final Set<ResourceKey> armed = new TreeSet<>();
 
-    private final Map<ResourceKey, Instant> wakeUps = new TreeMap<>();
+    private final Map<ResourceKey, Instant> wakeUps = new HashMap<>();
+    private final TreeMultimap<Instant, ResourceKey> byTime = TreeMultimap.create();
 
     /**
      * Returns true during a placement's grace period, and starts the period if there is none. After
@@ -49,7 +52,13 @@ public final class GracePeriodTimers {
 
     /** Has {@link #pollExpired} return a placement at a time, independently of its grace period. */
     public void wakeAt(ResourceKey key, Instant time) {
+        cancelWakeUp(key);
         wakeUps.put(key, time);
+        byTime.put(time, key);
+    }
+
+    public void cancelWakeUp(ResourceKey key) {
+        Optional.ofNullable(wakeUps.remove(key)).ifPresent(time -> byTime.remove(time, key));
     }
 
     public void remove(ResourceKey key) {
@@ -61,6 +70,7 @@ public final class GracePeriodTimers {
         startTimes.clear();
         armed.clear();
         wakeUps.clear();
+        byTime.clear();
     }
 
     public List<ResourceKey> keys() {
@@ -73,13 +83,16 @@ public final class GracePeriodTimers {
                 armed.stream().filter(key -> !now.isBefore(deadlineOf(key))).toList();
         expired.forEach(armed::remove);
         List<ResourceKey> woken =
-                List.copyOf(Maps.filterValues(wakeUps, time -> !now.isBefore(time)).keySet());
-        woken.forEach(wakeUps::remove);
+                byTime.asMap().headMap(now, true).values().stream()
+                        .flatMap(Collection::stream)
+                        .toList();
+        woken.forEach(this::cancelWakeUp);
         return Stream.concat(expired.stream(), woken.stream()).distinct().toList();
     }
 
     public Optional<Instant> nextDeadline() {
-        return Stream.concat(armed.stream().map(this::deadlineOf), wakeUps.values().stream())
+        return Stream.concat(
+                        armed.stream().map(this::deadlineOf), byTime.keySet().stream().limit(1))
                 .min(Instant::compareTo);
     }
 

@@ -15,28 +15,16 @@ public final class RetryQueue {
     public static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
     private static final int MAX_DOUBLINGS = 10;
 
-    private record Retry(int attempts, boolean releasesCapacity, Optional<Instant> dueAt) {}
-
-    /**
-     * The placements whose backoff has elapsed.
-     *
-     * @param anyReleasesCapacity true if one of the failed commits would have released capacity
-     *     that other workloads may be waiting for
-     */
-    public record DueRetries(List<ResourceKey> placements, boolean anyReleasesCapacity) {}
+    private record Retry(int attempts, Optional<Instant> dueAt) {}
 
     private final Map<ResourceKey, Retry> retries = new HashMap<>();
 
-    /**
-     * Schedules a retry, and doubles the delay for the next one.
-     *
-     * @param releasesCapacity true if the failed commit would have released capacity
-     */
-    public void schedule(ResourceKey key, boolean releasesCapacity, Instant now) {
+    /** Schedules a retry, and doubles the delay for the next one. */
+    public void schedule(ResourceKey key, Instant now) {
         int attempts = Optional.ofNullable(retries.get(key)).map(Retry::attempts).orElse(0);
         Duration delay = INITIAL_BACKOFF.multipliedBy(1L << Math.min(attempts, MAX_DOUBLINGS));
         Instant dueAt = now.plus(delay.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : delay);
-        retries.put(key, new Retry(attempts + 1, releasesCapacity, Optional.of(dueAt)));
+        retries.put(key, new Retry(attempts + 1, Optional.of(dueAt)));
     }
 
     public void forget(ResourceKey key) {
@@ -48,7 +36,7 @@ public final class RetryQueue {
     }
 
     /** Returns the retries that are due, once for each call of {@link #schedule}. */
-    public DueRetries pollDue(Instant now) {
+    public List<ResourceKey> pollDue(Instant now) {
         List<ResourceKey> due =
                 retries.entrySet().stream()
                         .filter(entry ->
@@ -59,14 +47,11 @@ public final class RetryQueue {
                         .map(Map.Entry::getKey)
                         .sorted()
                         .toList();
-        boolean anyReleasesCapacity =
-                due.stream()
-                        .map(retries::get)
-                        .anyMatch(retry -> retry != null && retry.releasesCapacity());
+
         due.forEach(key ->
                 retries.computeIfPresent(
-                        key, (_, retry) -> new Retry(retry.attempts(), false, Optional.empty())));
-        return new DueRetries(due, anyReleasesCapacity);
+                        key, (_, retry) -> new Retry(retry.attempts(), Optional.empty())));
+        return due;
     }
 
     public Optional<Instant> nextDeadline() {

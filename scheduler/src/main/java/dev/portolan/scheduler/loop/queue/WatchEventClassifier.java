@@ -112,7 +112,10 @@ public final class WatchEventClassifier {
         if (type.equals(ResourceType.ROLLOUTS)) {
             return endsRollout(event) ? Scope.ROLLOUT : Scope.NOTHING;
         }
-        if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.VOLUME_CLAIMS)) {
+        if (type.equals(ResourceType.SERVICES)
+                || type.equals(ResourceType.VOLUME_CLAIMS)
+                || type.equals(ResourceType.RESOURCE_CLAIMS)
+                || type.equals(ResourceType.RESOURCE_CLAIM_TEMPLATES)) {
             return differs(event, "spec") || differs(event, "metadata", "labels")
                     ? Scope.DEPENDENTS
                     : differs(event, "metadata", "annotations") ? Scope.OBJECT : Scope.NOTHING;
@@ -205,12 +208,15 @@ public final class WatchEventClassifier {
     }
 
     /**
-     * Returns true if a Placement was deleted, or its clusters or requests changed. This may free
-     * capacity or satisfy the affinity of an unplaced workload.
+     * Returns true if a Placement was deleted, or what it holds has changed. This may free capacity
+     * or satisfy the affinity of an unplaced workload.
      */
     static boolean mayFreeCapacity(WatchEvent event) {
         return event.type() != WatchEvent.Type.ADDED
-                && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
+                && (differs(event, "spec", "clusters")
+                        || differs(event, "spec", "request")
+                        || differs(event, "status", "unplaced")
+                        || differs(event, "status", "clusters"));
     }
 
     /**

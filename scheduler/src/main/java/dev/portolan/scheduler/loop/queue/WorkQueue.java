@@ -9,6 +9,7 @@ import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.rollout.Rollout;
@@ -116,6 +117,11 @@ public final class WorkQueue {
     public WatchEventClassifier.Scope onEvent(WatchEvent event) {
         ResourceKey key = event.object().key();
         cache.permissions().invalidate(event).forEach(this::addNamespace);
+        if (key.type().equals(ResourceType.SERVICE_EXPORTS)
+                && event.type() == WatchEvent.Type.ADDED) {
+            cache.get(new ResourceKey(ResourceType.SERVICES, key.namespace(), key.name()))
+                    .ifPresent(this::addWithDependents);
+        }
         WatchEventClassifier.Scope scope = classifier.classify(event, cache);
 
         switch (scope) {
@@ -124,11 +130,7 @@ public final class WorkQueue {
                 queue.add(WorkloadCache.placementKeyOf(event.object()));
                 trackLabelChange(event);
             }
-            case DEPENDENTS -> {
-                ResourceKey placement = WorkloadCache.placementKeyOf(event.object());
-                queue.add(placement);
-                changedDependencies.put(placement, event.object());
-            }
+            case DEPENDENTS -> addWithDependents(event.object());
             case PLACEMENT -> {
                 // A deselection is committed without a decision.
                 if (!inFlight.matchesStored(key, cache.placement(key))
@@ -173,6 +175,12 @@ public final class WorkQueue {
             case EVERYTHING -> addEverything();
         }
         return scope;
+    }
+
+    private void addWithDependents(StoredObject object) {
+        ResourceKey placement = WorkloadCache.placementKeyOf(object);
+        queue.add(placement);
+        changedDependencies.put(placement, object);
     }
 
     private void addSelectedBy(OverridePolicy policy) {

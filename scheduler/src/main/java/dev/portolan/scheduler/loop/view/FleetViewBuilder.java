@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.loop.view;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
@@ -14,6 +15,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.MemberService;
@@ -26,11 +28,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +61,9 @@ final class FleetViewBuilder {
             MultimapBuilder.hashKeys().treeSetValues().build();
     private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
     private final WorkloadAffinityIndex affinityIndex;
+    private final ExclusionIndex exclusions = new ExclusionIndex();
+    private final Map<Namespace, ResourceVector> heldByNamespace = new HashMap<>();
+    private Supplier<MemberGroups> groups = () -> MemberGroups.of(List.of());
 
     /** The placements that hold more than their latest decision reserves. */
     private final Map<ResourceKey, TrackedPlacement> shrinking = new HashMap<>();
@@ -87,6 +94,9 @@ final class FleetViewBuilder {
 
         /** Usage beyond the reservations, by pods that are about to terminate. */
         private ResourceVector terminating = ResourceVector.ZERO;
+
+        /** The part that Jobs and bare Pods hold. */
+        private ResourceVector runs = ResourceVector.ZERO;
 
         ReservedCapacity reserved() {
             return reserved;
@@ -124,6 +134,7 @@ final class FleetViewBuilder {
                         reports.stream()
                                 .sorted(Comparator.comparing(MemberCluster::name))
                                 .toList());
+        groups = Suppliers.memoize(() -> MemberGroups.of(members));
         memberTotals = members.stream().map(member -> totalsOf(member.name())).toList();
     }
 
@@ -157,12 +168,13 @@ final class FleetViewBuilder {
         if (!releasing.isEmpty() || !placement.unreservedUsage().isEmpty()) {
             shrinking.put(key, tracked);
         }
-        addToTotals(placement, 1);
+        addToTotals(tracked, 1);
         addReleasingToTotals(releasing, 1);
         affinityIndex.put(placement);
         RankedPlacement.of(key, workload)
                 .ifPresent(entry -> placement.members().forEach(name -> ranked.put(name, entry)));
         workload.ifPresent(parsed -> {
+            exclusions.put(placement, parsed);
             parsed.serves().forEach(ref -> backendsByService.put(ref, key));
             parsed.calls().forEach(ref -> callersByService.put(ref, key));
         });
@@ -175,7 +187,8 @@ final class FleetViewBuilder {
             return;
         }
         shrinking.remove(key);
-        addToTotals(removed.placement(), -1);
+        exclusions.remove(key);
+        addToTotals(removed, -1);
         addReleasingToTotals(removed.releasing(), -1);
         affinityIndex.remove(removed.placement());
         RankedPlacement.of(key, removed.workload())
@@ -266,26 +279,64 @@ final class FleetViewBuilder {
         return members;
     }
 
+    MemberGroups groups() {
+        return groups.get();
+    }
+
+    ExclusionIndex exclusions() {
+        return exclusions;
+    }
+
+    ResourceVector heldByRuns(ClusterName cluster, Set<ResourceKey> except) {
+        return except.stream()
+                .map(key -> heldBy(key, cluster))
+                .reduce(totalsOf(cluster).runs, ResourceVector::minus)
+                .max(ResourceVector.ZERO);
+    }
+
+    List<ResourceKey> runsIn(ClusterName cluster) {
+        return ranked.get(cluster).stream()
+                .map(RankedPlacement::key)
+                .filter(key ->
+                        Objects.requireNonNull(placements.get(key))
+                                .workload()
+                                .orElseThrow()
+                                .runsOnce())
+                .toList();
+    }
+
+    /** Returns the largest fraction of any of the fleet's resources that a namespace holds. */
+    double dominantShare(Namespace namespace) {
+        ResourceVector held = heldByNamespace.getOrDefault(namespace, ResourceVector.ZERO);
+        ResourceVector all = groups().allocatable();
+        return Stream.concat(Stream.of("cpu", "memory"), held.extended().keySet().stream())
+                .mapToDouble(resource ->
+                        (double) held.amount(resource) / Math.max(1, all.amount(resource)))
+                .max()
+                .orElseThrow();
+    }
+
     ReservedCapacity reservedOn(ClusterName cluster) {
         return totalsOf(cluster).reserved();
     }
 
     /** Returns the resources that all placements but one reserve or use on a cluster. */
     ResourceVector heldByOthers(ResourceKey excluded, ClusterName cluster) {
-        ResourceVector own =
-                Optional.ofNullable(placements.get(excluded))
-                        .map(TrackedPlacement::placement)
-                        .map(placement ->
-                                placement
-                                        .spec()
-                                        .reservedOn(cluster)
-                                        .plus(
-                                                placement
-                                                        .unreservedUsage()
-                                                        .getOrDefault(
-                                                                cluster, ResourceVector.ZERO)))
-                        .orElse(ResourceVector.ZERO);
-        return reservedOn(cluster).total().minus(own);
+        return reservedOn(cluster).total().minus(heldBy(excluded, cluster));
+    }
+
+    private ResourceVector heldBy(ResourceKey key, ClusterName cluster) {
+        TrackedPlacement tracked = placements.get(key);
+        if (tracked == null) {
+            return ResourceVector.ZERO;
+        }
+        Placement placement = tracked.placement();
+        return placement.spec().clusters().stream()
+                .filter(share -> share.cluster().equals(cluster))
+                .map(placement::heldBy)
+                .reduce(
+                        placement.unreservedUsage().getOrDefault(cluster, ResourceVector.ZERO),
+                        ResourceVector::plus);
     }
 
     /**
@@ -361,14 +412,22 @@ final class FleetViewBuilder {
      *
      * @param sign 1 to add them, -1 to subtract them
      */
-    private void addToTotals(Placement placement, int sign) {
+    private void addToTotals(TrackedPlacement tracked, int sign) {
+        Placement placement = tracked.placement();
         Map<ClusterName, ResourceVector> observed = new HashMap<>();
         placement
                 .status()
                 .clusters()
                 .forEach(report -> observed.put(report.cluster(), report.observed()));
         for (ClusterReplicas share : placement.spec().clusters()) {
-            ResourceVector reserved = placement.spec().reservedBy(share);
+            ResourceVector reserved = placement.heldBy(share);
+            heldByNamespace.merge(
+                    placement.namespace(), reserved.times(sign), ResourceVector::plus);
+            heldByNamespace.remove(placement.namespace(), ResourceVector.ZERO);
+            if (tracked.workload().filter(Workload::runsOnce).isPresent()) {
+                ClusterTotals totals = totalsOf(share.cluster());
+                totals.runs = totals.runs.plus(reserved.times(sign));
+            }
             ResourceVector used =
                     Optional.ofNullable(observed.remove(share.cluster()))
                             .orElse(ResourceVector.ZERO);
@@ -395,16 +454,13 @@ final class FleetViewBuilder {
         next.spec()
                 .clusters()
                 .forEach(share ->
-                        counted.merge(
-                                share.cluster(),
-                                next.spec().reservedBy(share),
-                                ResourceVector::plus));
+                        counted.merge(share.cluster(), next.heldBy(share), ResourceVector::plus));
         Map<ClusterName, ResourceVector> releasing = new HashMap<>();
         for (ClusterReplicas share : stored.spec().clusters()) {
             releasing.put(
                     share.cluster(),
                     excessOver(
-                            stored.spec().reservedBy(share),
+                            stored.heldBy(share),
                             counted.getOrDefault(share.cluster(), ResourceVector.ZERO)));
         }
         return releasing;

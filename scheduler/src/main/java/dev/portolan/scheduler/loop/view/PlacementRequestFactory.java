@@ -15,6 +15,7 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
@@ -43,7 +44,8 @@ record PlacementRequestFactory(
         FleetViewBuilder fleet,
         QuotaUsageTracker quotas,
         WorkloadCache workloads,
-        VolumeClaimIndex claims) {
+        VolumeClaimIndex claims,
+        WaitingLine line) {
     PlacementRequest create(
             Workload workload,
             PlacementPolicy policy,
@@ -56,7 +58,8 @@ record PlacementRequestFactory(
                 new VolumeClaimLocator(workload, current, cache.members().values(), claims)
                         .locate();
         return new PlacementRequest(
-                OutgoingPods.withTheirRequests(workload, cache, workloads),
+                OutgoingPods.withTheirRequests(
+                        fleet.groups().admit(workload, current), cache, workloads),
                 effectivePolicy(adjustForKind(policy, workload.ref()), workload, volumes),
                 current,
                 volumes.locate(
@@ -73,7 +76,18 @@ record PlacementRequestFactory(
                 freedCapacity,
                 locations,
                 permission,
-                updatedMembers(workload));
+                updatedMembers(workload),
+                fleet.exclusions().takenNodes(workload, cache.members()),
+                line.closedTo(workload),
+                uncallableFor(workload));
+    }
+
+    Set<ClusterName> uncallableFor(Workload workload) {
+        return workload.serves().stream()
+                        .anyMatch(service ->
+                                cache.get(service.key(ResourceType.SERVICE_EXPORTS)).isPresent())
+                ? fleet.groups().uncallable()
+                : Set.of();
     }
 
     private Set<ClusterName> updatedMembers(Workload workload) {

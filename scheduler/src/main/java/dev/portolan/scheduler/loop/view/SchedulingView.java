@@ -1,7 +1,12 @@
 package dev.portolan.scheduler.loop.view;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -34,6 +39,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The state that a scheduling decision depends on besides its own workload: member clusters,
@@ -46,6 +52,11 @@ public final class SchedulingView {
     private final WorkloadCache workloads;
     private final InFlightPlacements inFlight;
     private final ChangeTracker changes;
+    private final WaitingLine line;
+
+    /** The runs that have outlasted a turn. No further turn counts on their end. */
+    private final SetMultimap<ClusterName, ResourceKey> endlessRuns = HashMultimap.create();
+
     private WorkloadAffinityIndex affinityIndex;
     private FleetViewBuilder fleet;
     private QuotaUsageTracker quotas;
@@ -69,6 +80,70 @@ public final class SchedulingView {
         this.affinityIndex = workloads.newAffinityIndex();
         this.fleet = new FleetViewBuilder(affinityIndex);
         this.quotas = new QuotaUsageTracker(cache);
+        this.line = new WaitingLine(cache, workloads, this::dominantShare);
+    }
+
+    public WaitingLine line() {
+        return line;
+    }
+
+    private double dominantShare(Namespace namespace) {
+        refresh();
+        return fleet.dominantShare(namespace);
+    }
+
+    /**
+     * Gives a Job that fits nowhere the turn in a member where it fits once the present runs have
+     * ended. Returns the time at which the turn lapses; empty if there is no such member.
+     *
+     * @param former the member of its last turn, whose progress is not to be wasted
+     */
+    public Optional<Instant> takeTurn(
+            PlacementDecider decider,
+            WorkloadCache.SelectedWorkload job,
+            Optional<ClusterName> former,
+            Instant now) {
+        List<ClusterName> open = line.openTo(job.workload(), now);
+        refresh();
+        former.filter(member -> !open.contains(member))
+                .ifPresent(member -> endlessRuns.replaceValues(member, fleet.runsIn(member)));
+        PlacementDecider anew =
+                (view, request, time) ->
+                        decider.decide(view, request.withCurrent(Optional.empty()), time);
+        return Stream.of(former.filter(open::contains).stream().toList(), open)
+                .filter(members -> !members.isEmpty())
+                .map(members ->
+                        decide(
+                                anew,
+                                job.workload(),
+                                job.policy(),
+                                Maps.toMap(
+                                        members,
+                                        member ->
+                                                fleet.heldByRuns(member, endlessRuns.get(member))),
+                                now))
+                .filter(plan -> plan.unplaced() == 0)
+                .flatMap(plan -> plan.clusters().stream())
+                .map(ClusterReplicas::cluster)
+                .filter(open::contains)
+                .findFirst()
+                .map(member -> line.assign(member, job.workload()));
+    }
+
+    /**
+     * Returns true if a workload backs an exported Service, and runs only where no other member can
+     * call it.
+     */
+    public boolean isUncallable(Workload workload) {
+        refresh();
+        Set<ClusterName> uncallable = requestFactory().uncallableFor(workload);
+        ResourceKey key = Placement.key(workload.ref());
+        return !uncallable.isEmpty()
+                && inFlight.get(key)
+                        .or(() -> cache.placement(key))
+                        .map(Placement::members)
+                        .filter(members -> !members.isEmpty() && uncallable.containsAll(members))
+                        .isPresent();
     }
 
     /** Runs the scheduling algorithm for one workload, without reserving anything. */
@@ -101,13 +176,17 @@ public final class SchedulingView {
     public Plan preview(
             PlacementDecider decider, Document manifest, PlacementPolicy policy, Instant now) {
         Workload workload = cache.workloadReader().read(manifest);
-        return decide(
-                decider,
-                overridden(() -> Optional.of(manifest), workload, policy),
-                workload,
-                policy,
-                Map.of(),
-                now);
+        Plan plan =
+                decide(
+                        decider,
+                        overridden(() -> Optional.of(manifest), workload, policy),
+                        workload,
+                        policy,
+                        Map.of(),
+                        now);
+        return plan.unplaced() > 0 && cache.unplaced().contains(Placement.key(workload.ref()))
+                ? plan.withReason(line.describe(workload) + "; " + plan.reason())
+                : plan;
     }
 
     private Plan decide(
@@ -187,7 +266,7 @@ public final class SchedulingView {
     }
 
     private PlacementRequestFactory requestFactory() {
-        return new PlacementRequestFactory(cache, fleet, quotas, workloads, claims);
+        return new PlacementRequestFactory(cache, fleet, quotas, workloads, claims, line);
     }
 
     /**

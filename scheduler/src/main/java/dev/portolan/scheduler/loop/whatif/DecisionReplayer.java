@@ -4,6 +4,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementExplainer;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Namespace;
@@ -90,6 +91,9 @@ public final class DecisionReplayer implements PlacementExplainer {
                 workloads
                         .pluginResponses()
                         .restore(batchMember.key(), batchMember.status().opinions()));
+        if (placement.status().refusals().containsKey(PlacementVerdict.NOT_ITS_TURN)) {
+            return Optional.empty(); // The store does not have the turns.
+        }
         SchedulingView view = new SchedulingView(cache, workloads, inFlight, changes);
         Instant decidedAt = placement.spec().madeAt();
         return !gangs.needsInitialPlacement(placement.key())

@@ -13,8 +13,10 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.DefaultServiceAccount;
+import dev.portolan.model.workload.DeviceRequest;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.ObjectReferences;
+import dev.portolan.model.workload.PodTraits;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.StatefulSetOrdinals;
@@ -87,6 +89,11 @@ public record WorkloadReader(
         boolean hasPods = PodTemplate.existsIn(object) || interpreter.isPresent();
         PodTemplate pods = pods(object, interpreter);
         WorkloadLimits.checkSelectorSizes(object, pods);
+        interpreter.stream()
+                .flatMap(custom -> custom.partEntries(object).stream())
+                .map(part ->
+                        new PodTemplate(part.at("/template/metadata"), part.at("/template/spec")))
+                .forEach(part -> WorkloadLimits.checkSelectorSizes(object, part));
         List<Document> ownServices = hasPods ? selectingServices(object, pods) : List.of();
         SortedSet<ResourceKey> references =
                 ObjectReferences.of(
@@ -94,6 +101,9 @@ public record WorkloadReader(
                         hasPods ? Optional.of(pods.spec()) : Optional.empty(),
                         interpreter.map(custom -> custom.dependencies(object)).orElse(List.of()),
                         objects);
+        List<NodeConstraints.Part> parts =
+                interpreter.map(custom -> custom.parts(object)).orElse(List.of());
+        PodTraits traits = traits(object, pods, interpreter);
         var workload =
                 new Workload(
                         WorkloadRef.of(object),
@@ -111,7 +121,10 @@ public record WorkloadReader(
                         interpreter
                                 .map(custom -> custom.request(object, pods.spec()))
                                 .orElseGet(() -> hasPods ? pods.request() : ResourceVector.ZERO),
-                        NodeConstraints.of(pods.spec()),
+                        parts.isEmpty()
+                                ? NodeConstraints.of(pods.spec(), traits)
+                                : NodeConstraints.NONE.withParts(parts),
+                        traits,
                         // A stored definition follows its objects, so no member has to serve them
                         // yet.
                         customKind.isPresent()
@@ -130,6 +143,23 @@ public record WorkloadReader(
                         hasPods ? gang(object.annotations()) : Optional.empty(),
                         Map.of());
         return WorkloadLimits.checkCounts(workload);
+    }
+
+    /** If an interpreter computes the requests, no one template tells what a member adds. */
+    private PodTraits traits(
+            Document object, PodTemplate pods, Optional<WorkloadInterpreter> interpreter) {
+        boolean isComputed =
+                interpreter
+                        .map(custom -> custom.source().spec())
+                        .filter(spec -> spec.parts().isPresent() || spec.requests().isPresent())
+                        .isPresent();
+        PodTraits traits =
+                isComputed
+                        ? PodTraits.NONE
+                        : PodTraits.of(pods.metadata(), pods.spec())
+                                .withDevices(
+                                        DeviceRequest.of(pods.spec(), object.namespace(), objects));
+        return traits.withRunsOnce(interpreter.filter(WorkloadInterpreter::runsOnce).isPresent());
     }
 
     /**

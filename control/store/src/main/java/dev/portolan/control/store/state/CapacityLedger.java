@@ -56,11 +56,14 @@ record CapacityLedger(
      * The resources that one Placement occupies on each cluster.
      *
      * @param reserved the per-replica request times the assigned replicas
-     * @param charged the larger of the reservation and the observed usage
+     * @param held see {@link Placement#heldBy}
+     * @param charged the larger of that and the observed usage
      */
     record PlacementUsage(
-            Map<ClusterName, ResourceVector> reserved, Map<ClusterName, ResourceVector> charged) {
-        static final PlacementUsage NONE = new PlacementUsage(Map.of(), Map.of());
+            Map<ClusterName, ResourceVector> reserved,
+            Map<ClusterName, ResourceVector> held,
+            Map<ClusterName, ResourceVector> charged) {
+        static final PlacementUsage NONE = new PlacementUsage(Map.of(), Map.of(), Map.of());
 
         /**
          * Computes the usage of a Placement.
@@ -75,7 +78,11 @@ record CapacityLedger(
                     .forEach(share ->
                             reserved.put(
                                     share.cluster(), clamp(placement.spec().reservedBy(share))));
-            Map<ClusterName, ResourceVector> charged = new TreeMap<>(reserved);
+            Map<ClusterName, ResourceVector> held = new TreeMap<>(reserved);
+            placement.spec().clusters().stream()
+                    .filter(share -> placement.holdingReplicas(share) < share.replicas())
+                    .forEach(share -> held.put(share.cluster(), clamp(placement.heldBy(share))));
+            Map<ClusterName, ResourceVector> charged = new TreeMap<>(held);
             placement
                     .status()
                     .clusters()
@@ -84,7 +91,7 @@ record CapacityLedger(
                                     clusterStatus.cluster(),
                                     clamp(clusterStatus.observed()),
                                     ResourceVector::max));
-            return new PlacementUsage(reserved, charged);
+            return new PlacementUsage(reserved, held.equals(reserved) ? reserved : held, charged);
         }
 
         ResourceVector reservedOn(ClusterName cluster) {
@@ -142,7 +149,7 @@ record CapacityLedger(
     List<CapacityShortage> shortages(ResourceKey placement, PlacementUsage proposed) {
         PlacementUsage current = placements.get(placement).orElse(PlacementUsage.NONE);
         List<CapacityShortage> shortages = new ArrayList<>();
-        proposed.reserved()
+        proposed.held()
                 .forEach((cluster, requested) -> {
                     ResourceVector alreadyReserved = current.reservedOn(cluster);
                     ResourceVector free = freeFor(placement, cluster);

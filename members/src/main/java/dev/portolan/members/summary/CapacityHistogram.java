@@ -1,11 +1,12 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.summary;
+
+import com.google.common.collect.Multiset;
 
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,11 +37,9 @@ final class CapacityHistogram {
     /**
      * @param nodes one shape for each node
      */
-    static List<NodeShape> of(List<NodeShape> nodes) {
-        Map<NodeShape, Integer> counts = new HashMap<>();
-        nodes.forEach(node -> counts.merge(node, 1, Integer::sum));
+    static List<NodeShape> of(Multiset<NodeShape> nodes) {
         Map<Integer, List<NodeShape>> byPool = new TreeMap<>();
-        counts.forEach((node, count) ->
+        nodes.forEachEntry((node, count) ->
                 byPool.computeIfAbsent(node.pool(), _ -> new ArrayList<>())
                         .add(
                                 new NodeShape(
@@ -49,7 +48,7 @@ final class CapacityHistogram {
                                         count,
                                         node.pool(),
                                         node.numa())));
-        int shapesPerBucket = Math.ceilDiv(counts.size(), MAX_EXACT_SHAPES);
+        int shapesPerBucket = Math.ceilDiv(nodes.elementSet().size(), MAX_EXACT_SHAPES);
         return byPool.values().stream()
                 .flatMap(shapes ->
                         shapes.stream()

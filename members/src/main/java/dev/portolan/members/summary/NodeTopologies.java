@@ -1,4 +1,4 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.summary;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
  *
  * @see <a href="https://github.com/k8stopologyawareschedwg/noderesourcetopology-api">the API</a>
  */
-final class NodeTopologies {
-    static final ResourceType TYPE =
+public final class NodeTopologies {
+    public static final ResourceType TYPE =
             new ResourceType("topology.node.k8s.io", "noderesourcetopologies");
 
     /** Sorts {@code node-2} before {@code node-10}. */

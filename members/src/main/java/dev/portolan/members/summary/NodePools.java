@@ -1,4 +1,4 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.summary;
 
 import com.fasterxml.jackson.databind.JsonNode;
 

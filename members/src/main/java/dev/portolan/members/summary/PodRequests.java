@@ -1,4 +1,4 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.summary;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -9,18 +9,18 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.MessageText;
 
 /** Reads the resource lists of cached pods and nodes. Pure. */
-final class PodRequests {
+public final class PodRequests {
     private static final ResourceVector ONE_POD = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
 
     private PodRequests() {}
 
     /**
-     * Returns a pod's requests, which {@link CachedFields} has summed into one container, plus one
-     * unit of the resource {@code pods}.
+     * Returns a pod's requests, which the cache has summed into one container, plus one unit of the
+     * resource {@code pods}.
      *
      * @throws IllegalArgumentException if a request is not a quantity
      */
-    static ResourceVector of(JsonNode podSpec) {
+    public static ResourceVector of(JsonNode podSpec) {
         return parseResourceList(
                         podSpec.path("containers").path(0).path("resources").path("requests"))
                 .plus(ONE_POD);

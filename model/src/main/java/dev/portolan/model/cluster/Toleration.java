@@ -1,6 +1,4 @@
-package dev.portolan.model.policy;
-
-import dev.portolan.model.cluster.Taint;
+package dev.portolan.model.cluster;
 
 import java.time.Duration;
 import java.util.Optional;
