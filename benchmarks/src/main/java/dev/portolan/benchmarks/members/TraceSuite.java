@@ -13,7 +13,9 @@ import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -31,7 +34,9 @@ import java.util.stream.Collectors;
  * one cluster, then with the same nodes dealt out to members.
  */
 public final class TraceSuite implements BenchmarkSuite {
-    private static final String PODS = "/api/v1/namespaces/default/pods";
+    /** The default quota of one namespace is too small for the trace. */
+    private static final int NAMESPACES = 16;
+
     private static final Duration ARRIVAL_INTERVAL = Duration.ofMillis(25);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String POLICY =
@@ -105,18 +110,36 @@ public final class TraceSuite implements BenchmarkSuite {
                 daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", POLICY);
             }
             ControlClient api = size > 1 ? daemon.api() : clusters.getFirst().server().api();
-            long dueNanos = System.nanoTime();
-            for (Document pod : trace.pods()) {
-                dueNanos += ARRIVAL_INTERVAL.toNanos();
-                TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-                ControlClient.require(
-                        api.send("POST", PODS, "application/json", pod.toJson()), pod.name());
-            }
+            submit(trace.pods(), api);
             Thread.sleep(PATIENCE);
             return clusters.stream()
-                    .flatMap(cluster -> cluster.server().api().list(PODS).stream())
+                    .flatMap(cluster -> cluster.server().api().list("/api/v1/pods").stream())
                     .filter(pod -> pod.has("spec", "nodeName") && !ObjectFields.isTerminating(pod))
                     .collect(Collectors.toMap(Document::name, pod -> pod.text("spec", "nodeName")));
+        }
+    }
+
+    private static void submit(List<Document> pods, ControlClient api) throws InterruptedException {
+        BiConsumer<String, String> create =
+                (path, json) ->
+                        ControlClient.require(
+                                api.send(
+                                        "POST",
+                                        "/api/v1/namespaces" + path,
+                                        "application/json",
+                                        json),
+                                json);
+        long startNanos = System.nanoTime();
+        for (int index = 0; index < pods.size(); index++) {
+            String namespace = "team-" + index % NAMESPACES;
+            if (index < NAMESPACES) {
+                create.accept(
+                        "",
+                        ObjectSkeleton.of("v1", "Namespace", Namespace.NONE, namespace).toString());
+            }
+            TimeUnit.NANOSECONDS.sleep(
+                    startNanos + index * ARRIVAL_INTERVAL.toNanos() - System.nanoTime());
+            create.accept("/" + namespace + "/pods", pods.get(index).toJson());
         }
     }
 

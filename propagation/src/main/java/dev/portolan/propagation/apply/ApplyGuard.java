@@ -45,7 +45,7 @@ record ApplyGuard(
                 && ObjectFields.isTerminating(existing)) {
             return Optional.of(
                     "the claim has been deleted, and loses its data when its pods stop; copy the"
-                        + " data out of them first");
+                            + " data out of them first");
         }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (!isForeign(existing)) {

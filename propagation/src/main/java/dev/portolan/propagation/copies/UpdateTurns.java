@@ -187,9 +187,9 @@ final class UpdateTurns {
                                     || lacksContent(desired.in(cluster.name()), cluster, copy));
             return new UpdateProgress(
                     // After an outage, the others cannot rely on the pods, but those may well
-                    // serve.
+                    // serve. So does a pod within minReadySeconds.
                     cluster.name().equals(member)
-                            ? report.available()
+                            ? Math.max(report.available(), report.ready())
                             : Math.min(report.available(), report.confirmedReady()),
                     Math.max(granted, isUpdating ? RollingUpdate.allowanceOf(key.type(), copy) : 0),
                     report.unreadyOld() + refused,
