@@ -178,11 +178,7 @@ record FederationStatus(
                         .filter(placement -> placement.spec().request().pods() > 0)
                         .toList();
         int assigned =
-                workloads.stream()
-                        .flatMap(placement -> placement.spec().clusters().stream())
-                        .filter(share -> share.cluster().equals(member.name()))
-                        .mapToInt(ClusterReplicas::replicas)
-                        .sum();
+                workloads.stream().mapToInt(placement -> expectedIn(member, placement)).sum();
         int ready = workloads.stream().mapToInt(placement -> readyIn(member, placement)).sum();
         String nearest =
                 member.status().latency().stream()
@@ -211,6 +207,20 @@ record FederationStatus(
                 ready,
                 assigned,
                 nearest);
+    }
+
+    /** A Job or CronJob lacks no pod while it needs none. */
+    private static int expectedIn(MemberCluster member, Placement placement) {
+        boolean mayIdle = placement.workload().apiVersion().startsWith("batch/");
+        return placement.spec().clusters().stream()
+                .filter(share -> share.cluster().equals(member.name()))
+                .mapToInt(share ->
+                        mayIdle
+                                ? Math.max(
+                                        placement.holdingReplicas(share),
+                                        readyIn(member, placement))
+                                : share.replicas())
+                .sum();
     }
 
     /** Counts up to the member's share, which for a DaemonSet is 1 on any number of nodes. */

@@ -42,6 +42,21 @@ class FederationStatusTest {
     }
 
     @Test
+    void aCronJobLacksNoPodBetweenItsRuns() {
+        FederationStatus status =
+                statusWith(
+                        """
+                        metadata: {name: backup-cronjob, namespace: shop}
+                        spec:
+                          workload: {apiVersion: batch/v1, kind: CronJob, name: backup}
+                          request: {pods: 1}
+                          clusters: [{cluster: alpha, replicas: 1}]
+                        """);
+
+        assertThat(status.members().getFirst().cells()).contains("0/0");
+    }
+
+    @Test
     void showsAMembersProblemAlthoughAllPodsAreReady() {
         FederationStatus status =
                 statusWith(

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Rounds of arrivals, scaling, node drains and finished Jobs, among constrained workloads that need
- * more than there is. After each, the real schedulers must refuse a further pod of every workload
- * that lacks one. A pod may be lost only to a drain or a higher priority.
+ * Rounds of arrivals, scaling, drained and lost nodes, and finished Jobs, among constrained
+ * workloads that need more than there is. After each, the real schedulers must refuse a further pod
+ * of every workload that lacks one. A pod may be lost only with its node or to a higher priority.
  */
 final class CapacityHistory {
     private static final int ROUNDS = 4;
@@ -112,6 +112,11 @@ final class CapacityHistory {
             NODES.forEach(oracle::uncordon);
             oracle.drain(node);
             floors.clear();
+        } else if (random.nextInt(4) == 0) {
+            String node = oneOf(NODES);
+            log.add(node + " is lost");
+            oracle.lose(node);
+            floors.clear();
         } else if (app.kind().equals("Job")) {
             log.add(app.name() + " finishes");
             oracle.finish(app.name());
@@ -146,6 +151,7 @@ final class CapacityHistory {
                                 "Deployment",
                                 "Deployment",
                                 "StatefulSet",
+                                "ReplicaSet",
                                 "ReplicationController",
                                 "Job"));
         String other = "app" + random.nextInt(++arrivals);
@@ -164,6 +170,20 @@ final class CapacityHistory {
                         app.withFields("", "ports: [{containerPort: 80, hostPort: 80}],"),
                         app.withFields("nodeSelector: {disk: ssd},", ""),
                         app.withFields("tolerations: [{key: special, operator: Exists}],", ""),
+                        app.withFields(
+                                """
+                                affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+                                {nodeSelectorTerms: [{%s, operator: %s, values: [%s]}]}]}}},\
+                                """
+                                        .formatted(
+                                                oneOf(
+                                                        List.of(
+                                                                "matchFields: [{key: metadata.name",
+                                                                "matchExpressions: [{key:"
+                                                                    + " kubernetes.io/hostname")),
+                                                oneOf(List.of("In", "NotIn")),
+                                                oneOf(NODES)),
+                                ""),
                         app.withFields("runtimeClassName: sandbox,", ""),
                         app.withFields(
                                 "initContainers: [{name: init, image: init, resources: {requests:"

@@ -136,6 +136,7 @@ final class OneClusterOracle implements AutoCloseable {
     void reset(List<List<Integer>> gpus) {
         for (Side side : sides) {
             side.api().apps().deployments().inNamespace(DEFAULT.name()).delete();
+            side.api().apps().replicaSets().inNamespace(DEFAULT.name()).delete();
             side.api().apps().statefulSets().inNamespace(DEFAULT.name()).delete();
             side.api().batch().v1().cronjobs().inNamespace(DEFAULT.name()).delete();
             side.api().batch().v1().jobs().inNamespace(DEFAULT.name()).delete();
@@ -189,7 +190,7 @@ final class OneClusterOracle implements AutoCloseable {
                 metadata: {name: all}
                 spec:
                   resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: apps/v1, kind: StatefulSet},
-                    {apiVersion: v1, kind: ReplicationController}, {apiVersion: batch/v1, kind: Job}, {apiVersion: batch/v1, kind: CronJob},
+                    {apiVersion: v1, kind: ReplicationController}, {apiVersion: apps/v1, kind: ReplicaSet}, {apiVersion: batch/v1, kind: Job}, {apiVersion: batch/v1, kind: CronJob},
                     {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet}]
                   replicas: {mode: Divide, division: %s}
                   clusterGroups: %s
@@ -211,6 +212,16 @@ final class OneClusterOracle implements AutoCloseable {
 
     void drain(String node) {
         patchNode(node, "{\"spec\": {\"unschedulable\": true}}");
+        deletePodsOn(node);
+    }
+
+    /** Removes a node as the cloud controller does, and then its pods as their collector does. */
+    void lose(String node) {
+        clusters().forEach(cluster -> cluster.client().nodes().withName(node).delete());
+        deletePodsOn(node);
+    }
+
+    private void deletePodsOn(String node) {
         clusters()
                 .forEach(cluster ->
                         cluster.client()

@@ -1,5 +1,6 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.cluster.DeviceCatalog;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
@@ -36,6 +37,13 @@ public record HardLimit(String name, long amount) {
 
     private static long parseAmount(String name, String text) {
         String resource = resource(name);
+        if (resource.startsWith(DeviceCatalog.PREFIX)
+                || resource.contains(".deviceclass.resource.k8s.io/")) {
+            throw new IllegalArgumentException(
+                    name
+                            + " is not supported: limit claimed devices with a ResourceQuota in"
+                            + " each member");
+        }
         if (!isSupported(resource) || name.equals(REQUESTS_PREFIX + "pods")) {
             throw new IllegalArgumentException(
                     name

@@ -51,6 +51,10 @@ final class PlacementQuotaTest {
                 "{} | spec: a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or"
                         + " perCluster",
                 "{\"hard\": {\"limits.cpu\": \"1\"}} | spec: limits.cpu is not supported: use",
+                "{\"hard\": {\"devices.portolan.dev/x\": \"1\"}} | spec: devices.portolan.dev/x is"
+                    + " not supported: limit",
+                "{\"hard\": {\"x.deviceclass.resource.k8s.io/devices\": \"1\"}} | spec:"
+                    + " x.deviceclass",
                 "{\"hard\": {\"services\": \"1\"}} | spec: services is not supported: use pods",
                 "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not"
                         + " supported",
