@@ -2,6 +2,7 @@ package dev.portolan.chaos.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 
 import dev.portolan.model.resource.Document;
@@ -58,7 +59,15 @@ final class RegressionSeedsTest {
 
     private static Act parse(String line) {
         String[] parts = line.split(" ", 2);
-        Document fields = Document.parse(parts[1]);
+        Document fields =
+                Document.parse(parts[1])
+                        .edit(root -> {
+                            // The empty namespace of a cluster-scoped key is not written.
+                            if (root.get("key") instanceof ObjectNode key
+                                    && !key.has("namespace")) {
+                                key.put("namespace", "");
+                            }
+                        });
         Class<?> type =
                 Stream.of(Act.class.getDeclaredClasses())
                         .filter(found -> found.getSimpleName().equals(parts[0]))

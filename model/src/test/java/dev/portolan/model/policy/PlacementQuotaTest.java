@@ -52,9 +52,9 @@ final class PlacementQuotaTest {
                         + " perCluster",
                 "{\"hard\": {\"limits.cpu\": \"1\"}} | spec: limits.cpu is not supported: use",
                 "{\"hard\": {\"devices.portolan.dev/x\": \"1\"}} | spec: devices.portolan.dev/x is"
-                    + " not supported: limit",
+                        + " not supported: limit",
                 "{\"hard\": {\"x.deviceclass.resource.k8s.io/devices\": \"1\"}} | spec:"
-                    + " x.deviceclass",
+                        + " x.deviceclass",
                 "{\"hard\": {\"services\": \"1\"}} | spec: services is not supported: use pods",
                 "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not"
                         + " supported",
