@@ -203,8 +203,7 @@ final class ReplicaAllocator {
     }
 
     private GroupDivision spreading(TopologySpreader spreader) {
-        return (count, group, result) ->
-                spreader.divide(count, Arrays.stream(ranked).filter(group::get).toArray(), result);
+        return (count, group, result) -> spreader.divide(count, ranked, group, result);
     }
 
     /**

@@ -82,7 +82,10 @@ public final class Scheduler implements PlacementDecider {
         PlacementRequest request = first.ranking().context().request();
         PlacementRequest relaxed =
                 request.workload().ref().isCronJob()
-                                && request.current().filter(Scheduler::isBeingPreempted).isEmpty()
+                                && request.current()
+                                        .filter(current ->
+                                                isBeingPreempted(current) || isRefused(current))
+                                        .isEmpty()
                         ? request.withFreedByPreemption(reservations(view))
                         : request.withCurrent(
                                 request.current().map(current -> withoutOldRefusals(current, now)));
@@ -91,6 +94,11 @@ public final class Scheduler implements PlacementDecider {
         }
         QuotaSearch.Attempt second = attempt(view, relaxed, now);
         return withoutPlace(second) < withoutPlace(first) ? second : first;
+    }
+
+    private static boolean isRefused(Placement current) {
+        return current.status().clusters().stream()
+                .anyMatch(report -> report.refusal().isPresent());
     }
 
     private static boolean isBeingPreempted(Placement current) {

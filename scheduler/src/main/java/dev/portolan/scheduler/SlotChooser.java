@@ -13,15 +13,17 @@ import java.util.stream.IntStream;
 
 /**
  * Chooses the slots (clusters or groups of clusters) that one spread level divides replicas among.
+ *
+ * @param mayGrow whether any member has a node autoscaler
  */
-record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division) {
+record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division, boolean mayGrow) {
     /**
      * Returns the indexes of the best slots that together fit the replicas, ascending. Slots that
      * need no new nodes are preferred, but running replicas do not move to spare their cluster new
      * nodes.
      */
     int[] choose(SpreadRule rule, int replicas, List<DivisionSlot> slots) {
-        if (slots.stream().noneMatch(slot -> slot.growth() > 0)) {
+        if (!mayGrow || slots.stream().noneMatch(slot -> slot.growth() > 0)) {
             return chooseByCaps(rule, replicas, slots);
         }
         List<DivisionSlot> existing = slots.stream().map(DivisionSlot::withoutGrowth).toList();
@@ -64,7 +66,8 @@ record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division) {
 
     /** For an even division, prefers slots that each fit an equal share. */
     private int[] chooseByCaps(SpreadRule rule, int replicas, List<DivisionSlot> slots) {
-        int[] caps = slots.stream().mapToInt(DivisionSlot::cap).toArray();
+        int[] caps = new int[slots.size()];
+        Arrays.setAll(caps, i -> slots.get(i).cap());
         int maxGroups = rule.allowedGroups(caps.length);
         if (replicaRule.division() == ReplicaRule.Division.Pack
                 && replicaRule.limits().isEmpty()

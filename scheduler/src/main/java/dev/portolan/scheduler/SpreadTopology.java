@@ -1,5 +1,7 @@
 package dev.portolan.scheduler;
 
+import com.google.common.primitives.Ints;
+
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
@@ -48,18 +50,27 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
      * level} inward allow.
      */
     int maxTotal(int level, int[] clusters, int[] perCluster) {
-        IntStream totals =
-                level == levels.size() - 1
-                        ? Arrays.stream(clusters).map(c -> perCluster[c])
-                        : groups(level, clusters).stream()
-                                .mapToInt(group -> maxTotal(level + 1, group, perCluster));
-        int[] sorted = totals.sorted().toArray();
-        int groupCount = levels.get(level).allowedGroups(sorted.length);
-        long sum =
-                Arrays.stream(sorted, sorted.length - groupCount, sorted.length)
-                        .asLongStream()
-                        .sum();
-        return (int) Math.min(sum, Integer.MAX_VALUE);
+        int[] totals;
+        if (level == levels.size() - 1) {
+            totals = new int[clusters.length];
+            for (int i = 0; i < totals.length; i++) {
+                totals[i] = perCluster[clusters[i]];
+            }
+        } else {
+            totals =
+                    groups(level, clusters).stream()
+                            .mapToInt(group -> maxTotal(level + 1, group, perCluster))
+                            .toArray();
+        }
+        int leftOut = totals.length - levels.get(level).allowedGroups(totals.length);
+        if (leftOut > 0) {
+            Arrays.sort(totals);
+        }
+        long sum = 0;
+        for (int i = leftOut; i < totals.length; i++) {
+            sum += totals[i];
+        }
+        return Ints.saturatedCast(sum);
     }
 
     /** Returns the number of clusters that the minimums from {@code level} on need together. */

@@ -11,6 +11,7 @@ import dev.portolan.scheduler.explain.ClusterRanking;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -100,7 +101,8 @@ final class TopologySpreader {
         this.topology = new SpreadTopology(ranking.context().fleet(), levels);
         this.preferences = new ClusterPreferences(ranking.context().fleet(), replicaRule);
         this.caps = new int[ranking.context().clusterCount()];
-        this.chooser = new SlotChooser(replicaRule, division);
+        this.chooser =
+                new SlotChooser(replicaRule, division, ranking.context().fleet().hasNodeGroups());
         this.capsWithoutGrowth = new int[caps.length];
         this.floors = new int[caps.length];
         for (int c = 0; c < caps.length; c++) {
@@ -114,11 +116,17 @@ final class TopologySpreader {
     /**
      * Adds as many of the replicas as fit to the allocation.
      *
-     * @param ranked the usable clusters, best first
+     * @param ranked the candidates, best first; only those of the group are used
      */
-    void divide(int replicas, int[] ranked, ReplicaAllocation allocation) {
-        int[] usable = Arrays.stream(ranked).filter(c -> caps[c] > 0).toArray();
-        divide(0, replicas, usable, allocation::add);
+    void divide(int replicas, int[] ranked, BitSet group, ReplicaAllocation allocation) {
+        int[] usable = new int[ranked.length];
+        int count = 0;
+        for (int c : ranked) {
+            if (caps[c] > 0 && group.get(c)) {
+                usable[count++] = c;
+            }
+        }
+        divide(0, replicas, Arrays.copyOf(usable, count), allocation::add);
     }
 
     /**
@@ -334,7 +342,10 @@ final class TopologySpreader {
     }
 
     private long trialCost(int level, int share, int[] group) {
-        long placed = Math.min(share, Arrays.stream(group).mapToLong(c -> caps[c]).sum());
+        long placed = 0;
+        for (int c : group) {
+            placed = Math.min(share, placed + caps[c]);
+        }
         return group.length * (placed + GROUPING_COST) * (levels.size() - 1 - level);
     }
 

@@ -209,6 +209,13 @@ record FederationStatus(
                 nearest);
     }
 
+    private static int pendingIn(MemberCluster member, Placement placement) {
+        return placement.status().clusters().stream()
+                .filter(report -> report.cluster().equals(member.name()))
+                .mapToInt(Placement.ClusterStatus::pending)
+                .sum();
+    }
+
     /** A Job or CronJob lacks no pod while it needs none. */
     private static int expectedIn(MemberCluster member, Placement placement) {
         boolean mayIdle = placement.workload().apiVersion().startsWith("batch/");
@@ -217,7 +224,10 @@ record FederationStatus(
                 .mapToInt(share ->
                         mayIdle
                                 ? Math.max(
-                                        placement.holdingReplicas(share),
+                                        Math.min(
+                                                share.replicas(),
+                                                placement.holdingReplicas(share)
+                                                        + pendingIn(member, placement)),
                                         readyIn(member, placement))
                                 : share.replicas())
                 .sum();

@@ -3,6 +3,7 @@ package dev.portolan.daemon.onecluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
+import java.util.Optional;
 
 /**
  * One version of a workload. The limits are as a manifest has them.
@@ -21,7 +22,7 @@ record App(
         String image,
         String podFields,
         String containerFields) {
-    /** The name of the pod that tests whether a cluster has room. It never starts. */
+    /** The prefix of the pods that test whether a cluster has room. They never start. */
     static final String PROBE = "probe";
 
     static App deployment(String name, int replicas, String maxUnavailable, String maxSurge) {
@@ -112,6 +113,20 @@ record App(
         return kind.equals("Deployment");
     }
 
+    boolean finishes() {
+        return kind.endsWith("Job") || kind.equals("Pod");
+    }
+
+    boolean rolls() {
+        return isDeployment() || kind.equals("StatefulSet");
+    }
+
+    Optional<String> nodeName() {
+        return RandomApps.NODES.stream()
+                .filter(node -> podFields.contains("nodeName: " + node))
+                .findFirst();
+    }
+
     boolean isBroken() {
         return image.startsWith(StandInKubelet.BROKEN);
     }
@@ -150,6 +165,11 @@ record App(
                                             .formatted(maxUnavailable, maxSurge));
             case "ReplicationController" ->
                     object("v1", "replicas: %d, %s".formatted(replicas, template));
+            case "Pod" -> pod(name, priorityClass);
+            case "DaemonSet" ->
+                    object(
+                            "apps/v1",
+                            "selector: {matchLabels: %s}, %s".formatted(labels, template));
             case "Job" -> object("batch/v1", job);
             case "CronJob" ->
                     object(
@@ -161,9 +181,14 @@ record App(
     }
 
     /** Returns one more pod, which no controller adopts, and which preempts nothing. */
-    String probe() {
+    String probe(int number) {
+        // A member gets a claim template only with a workload.
+        return pod(PROBE + number, "").replace("TemplateName: large", "TemplateName: " + PROBE);
+    }
+
+    private String pod(String podName, String priority) {
         return "apiVersion: v1\nkind: Pod\nmetadata: {name: %s, labels: {app: %s}}\nspec: %s"
-                .formatted(PROBE, name, podSpec(""));
+                .formatted(podName, name, podSpec(priority));
     }
 
     private String object(String apiVersion, String spec) {
@@ -178,7 +203,7 @@ record App(
         """
                 .formatted(
                         podFields,
-                        kind.endsWith("Job") ? "Never" : "Always",
+                        finishes() ? "Never" : "Always",
                         priority,
                         containerFields,
                         image,

@@ -2,43 +2,64 @@ package dev.portolan.daemon.onecluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 
+import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ReplicaRule;
 
+import io.fabric8.kubernetes.api.model.Pod;
+
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Rounds of arrivals, scaling, drained and lost nodes, and finished Jobs, among constrained
- * workloads that need more than there is. After each, the real schedulers must refuse a further pod
- * of every workload that lacks one. A pod may be lost only with its node or to a higher priority.
+ * Rounds of arrivals, good and bad updates, scaling, drained and lost nodes, and finished Jobs,
+ * among constrained workloads that need more than there is. After each, the real schedulers must
+ * refuse a further pod of every workload that lacks one. A pod may be lost only with its node, to a
+ * higher priority, or as its strategy allows. No run repeats, and no replica swings.
  */
 final class CapacityHistory {
     private static final int ROUNDS = 4;
-    private static final List<String> NODES =
-            OneClusterOracle.MEMBERS.stream()
-                    .flatMap(member -> Stream.of(member + "-0", member + "-1"))
-                    .toList();
+    private static final List<String> NODES = RandomApps.NODES;
+    private static final List<String> ADMISSION_LABELS =
+            List.of(
+                    "",
+                    "admission: policy",
+                    "admission: webhook",
+                    "admission: sidecar",
+                    "pod-security.kubernetes.io/enforce: baseline");
 
     private final OneClusterOracle oracle;
     private final Random random;
     private final Map<String, App> apps = new TreeMap<>();
     private final List<String> log = new ArrayList<>();
-    private int arrivals;
+    private final RandomApps arrivals;
+
+    /** The Jobs that have finished, and the bare Pods that have started. */
+    private final Set<String> spent = new HashSet<>();
 
     CapacityHistory(OneClusterOracle oracle, long seed) {
         this.oracle = oracle;
         random = new Random(seed * 104_729);
+        arrivals = new RandomApps(oracle, random);
     }
 
     void play() {
         createNodes();
+        configureAdmission();
         try {
             for (int round = 0; round < ROUNDS; round++) {
                 playRound();
@@ -56,22 +77,20 @@ final class CapacityHistory {
         for (String node : NODES) {
             String patch =
                     """
-                    {"metadata": {"labels": {"disk": "%s"}}, "spec": {"taints": [%s]}}\
+                    {"metadata": {"labels": {"disk": "%s", "topology.kubernetes.io/zone": "zone-%d"}}, "spec": {"taints": [%s]}}\
                     """
                             .formatted(
-                                    oneOf(List.of("ssd", "hdd")),
+                                    arrivals.oneOf(List.of("ssd", "hdd")),
+                                    random.nextInt(2),
                                     random.nextInt(5) == 0
                                             ? "{\"key\": \"special\", \"effect\": \"NoSchedule\"}"
                                             : "");
             log.add(node + " " + patch);
             oracle.patchNode(node, patch);
         }
-        if (random.nextInt(3) == 0) {
-            log.add("a LimitRange");
-            oracle.defaultMemory("6Gi");
-        }
+
         ReplicaRule.Division division =
-                oneOf(
+                arrivals.oneOf(
                         List.of(
                                 ReplicaRule.Division.Even,
                                 ReplicaRule.Division.Capacity,
@@ -80,20 +99,50 @@ final class CapacityHistory {
         oracle.divide(division);
     }
 
+    /** The members differ in what they admit. */
+    private void configureAdmission() {
+        if (random.nextInt(3) == 0) {
+            log.add("a LimitRange");
+            oracle.defaultMemory("6Gi");
+        }
+        for (String member : OneClusterOracle.MEMBERS) {
+            String labels = arrivals.oneOf(ADMISSION_LABELS);
+            log.add(member + " has {" + labels + "}");
+            oracle.member(member).labelNamespace(labels);
+            if (random.nextInt(8) == 0) {
+                log.add(member + " has a quota");
+                oracle.member(member)
+                        .apply(
+                                "apiVersion: v1\n"
+                                        + "kind: ResourceQuota\n"
+                                        + "metadata: {name: few, namespace: default}\n"
+                                        + "spec: {hard: {requests.example.com/gpu: 1}}");
+            }
+        }
+    }
+
     private void playRound() {
         PodLedger pods = oracle.federated().pods();
         Map<String, Integer> floors = new TreeMap<>(Maps.toMap(apps.keySet(), pods::ready));
         oracle.startRound();
-        log.add("ready: " + floors);
+        Instant start = Instant.now();
+        log.add(start + " ready: " + floors);
+        apps.values().stream()
+                .filter(app -> app.kind().equals("Pod") && pods.ready(app.name()) > 0)
+                .forEach(app -> spent.add(app.name()));
         if (!apps.isEmpty()) {
             disturb(floors);
+            update(floors);
         }
-        apply(randomApp());
-        apply(randomApp());
+        apply(arrivals.next());
+        apply(arrivals.next());
 
         oracle.awaitStandstill();
-        oracle.eventually(side -> apps.values().forEach(app -> assertHasNoRoom(app, side)));
-        oracle.awaitStandstill();
+        oracle.eventually(this::assertIsSettled);
+        apps.values().forEach(app -> assertDoesNotSwing(app, start));
+        assertThat(Sets.difference(spent, apps.keySet()))
+                .as("the finished runs")
+                .allMatch(name -> pods.ready(name) == 0);
 
         if (apps.values().stream().anyMatch(app -> !app.priorityClass().isEmpty())) {
             floors.keySet().removeIf(name -> apps.get(name).priorityClass().isEmpty());
@@ -105,27 +154,48 @@ final class CapacityHistory {
     }
 
     private void disturb(Map<String, Integer> floors) {
-        App app = oneOf(List.copyOf(apps.values()));
+        App app = arrivals.oneOf(List.copyOf(apps.values()));
         if (random.nextInt(3) == 0) {
-            String node = oneOf(NODES);
+            String node = arrivals.oneOf(NODES);
             log.add("only " + node + " is drained");
             NODES.forEach(oracle::uncordon);
             oracle.drain(node);
             floors.clear();
         } else if (random.nextInt(4) == 0) {
-            String node = oneOf(NODES);
+            String node = arrivals.oneOf(NODES);
             log.add(node + " is lost");
             oracle.lose(node);
             floors.clear();
-        } else if (app.kind().equals("Job")) {
+        } else if (app.finishes()
+                && !app.kind().equals("CronJob")
+                && floors.get(app.name()) == app.replicas()) {
             log.add(app.name() + " finishes");
             oracle.finish(app.name());
+            spent.add(app.name());
             apps.remove(app.name());
             floors.remove(app.name());
-        } else {
-            int replicas = random.nextInt(1, 7);
-            apply(app.withReplicas(replicas));
-            floors.merge(app.name(), replicas, Math::min);
+        } else if (!app.finishes() && !app.kind().equals("DaemonSet")) {
+            App scaled = app.withReplicas(random.nextInt(1, 7));
+            apply(scaled);
+            floors.merge(app.name(), scaled.replicas(), Math::min);
+        }
+    }
+
+    /** An update that lacked room may go on in any later round. */
+    private void update(Map<String, Integer> floors) {
+        for (App app : List.copyOf(apps.values())) {
+            if (app.rolls() && random.nextInt(3) == 0) {
+                apply(
+                        app.withImage(
+                                (app.isDeployment() && random.nextInt(3) == 0
+                                                ? StandInKubelet.BROKEN
+                                                : "app")
+                                        + ":"
+                                        + log.size()));
+            }
+            if (!apps.get(app.name()).image().equals("app:0")) {
+                floors.computeIfPresent(app.name(), (_, floor) -> Math.min(floor, app.minReady()));
+            }
         }
     }
 
@@ -135,70 +205,69 @@ final class CapacityHistory {
         oracle.apply(app.manifest());
     }
 
-    private static void assertHasNoRoom(App app, OneClusterOracle.Side side) {
-        if (side.pods().ready(app.name()) < app.replicas()) {
-            assertThat(side.clusters())
-                    .map(cluster -> cluster.takes(app.probe()))
-                    .as("whether each cluster takes a missing pod of %s", app.name())
-                    .containsOnly(false);
+    private void assertIsSettled(OneClusterOracle.Side side) {
+        Map<ControlPlane, List<Pod>> pods = Maps.toMap(side.clusters(), ControlPlane::pods);
+        for (App app : apps.values()) {
+            Map<ControlPlane, Long> bound =
+                    Maps.transformValues(
+                            pods,
+                            all ->
+                                    podsOf(app, all)
+                                            .filter(pod -> pod.getSpec().getNodeName() != null)
+                                            .count());
+            long total = bound.values().stream().mapToLong(Long::longValue).sum();
+            boolean waits =
+                    switch (app.kind()) {
+                        case "DaemonSet" -> true;
+                        case "CronJob" ->
+                                total == 0
+                                        && side.api()
+                                                        .batch()
+                                                        .v1()
+                                                        .cronjobs()
+                                                        .inNamespace("default")
+                                                        .withName(app.name())
+                                                        .get()
+                                                        .getStatus()
+                                                        .getLastScheduleTime()
+                                                != null;
+                        // Nothing replaces a bare Pod, and a gang that has started stays together.
+                        case "Job", "Pod" ->
+                                total == 0
+                                        && side.equals(oracle.federated())
+                                        && !spent.contains(app.name())
+                                        && !oracle.placementOf(app)
+                                                .status()
+                                                .refusals()
+                                                .containsKey("turn");
+                        default -> total < app.replicas();
+                    };
+            if (waits) {
+                assertThat(side.clusters())
+                        .map(cluster ->
+                                (!app.kind().equals("DaemonSet") || bound.get(cluster) == 0)
+                                        && cluster.takes(app, app.finishes() ? app.replicas() : 1))
+                        .as("whether each cluster takes a missing pod of %s", app.name())
+                        .containsOnly(false);
+            } else if (app.rolls() && !app.isBroken()) {
+                app.assertRolledOut(side);
+            }
         }
     }
 
-    private App randomApp() {
-        String kind =
-                oneOf(
-                        List.of(
-                                "Deployment",
-                                "Deployment",
-                                "StatefulSet",
-                                "ReplicaSet",
-                                "ReplicationController",
-                                "Job"));
-        String other = "app" + random.nextInt(++arrivals);
-        // A Job of several pods is a gang, which one probe cannot stand for.
-        App app =
-                App.of(kind, "app" + (arrivals - 1), kind.equals("Job") ? 1 : random.nextInt(1, 6))
-                        .withGpus(
-                                oneOf(List.of(0, 0, 1, 1, 2)),
-                                random.nextInt(8) == 0 ? "urgent" : "");
-        return oneOf(
-                List.of(
-                        app,
-                        app.avoiding(app.name()),
-                        app.avoiding(other),
-                        app.withHostTerm("podAffinity", other),
-                        app.withFields("", "ports: [{containerPort: 80, hostPort: 80}],"),
-                        app.withFields("nodeSelector: {disk: ssd},", ""),
-                        app.withFields("tolerations: [{key: special, operator: Exists}],", ""),
-                        app.withFields(
-                                """
-                                affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
-                                {nodeSelectorTerms: [{%s, operator: %s, values: [%s]}]}]}}},\
-                                """
-                                        .formatted(
-                                                oneOf(
-                                                        List.of(
-                                                                "matchFields: [{key: metadata.name",
-                                                                "matchExpressions: [{key:"
-                                                                    + " kubernetes.io/hostname")),
-                                                oneOf(List.of("In", "NotIn")),
-                                                oneOf(NODES)),
-                                ""),
-                        app.withFields("runtimeClassName: sandbox,", ""),
-                        app.withFields(
-                                "initContainers: [{name: init, image: init, resources: {requests:"
-                                        + " {cpu: 5}}}],",
-                                ""),
-                        app.withFields(
-                                """
-                                topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, \
-                                whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: %s}}}],\
-                                """
-                                        .formatted(app.name()),
-                                "")));
+    private static Stream<Pod> podsOf(App app, List<Pod> pods) {
+        return pods.stream().filter(pod -> PodLedger.appOf(pod).equals(app.name()));
     }
 
-    private <T> T oneOf(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
+    /** One return may have a cause, as when a victim gets its room back. */
+    private void assertDoesNotSwing(App app, Instant start) {
+        Multiset<List<ClusterReplicas>> assignments =
+                oracle.placementOf(app).status().history().stream()
+                        .filter(decision -> decision.at().isAfter(start))
+                        .map(Placement.Decision::clusters)
+                        .collect(Collectors.toCollection(HashMultiset::create));
+        assertThat(assignments.entrySet())
+                .as(() -> "the assignments of " + app.name() + oracle.describePlacements())
+                .allMatch(entry -> entry.getCount() < 3);
     }
 }

@@ -31,7 +31,9 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                         "control plane",
                         LocalKubeApiserver.start(
                                 Files.createDirectories(directory),
-                                "--disable-admission-plugins=TaintNodesByCondition"));
+                                "--disable-admission-plugins=TaintNodesByCondition,StorageObjectInUseProtection",
+                                "--feature-gates=MutatingAdmissionPolicy=true",
+                                "--runtime-config=admissionregistration.k8s.io/v1beta1=true"));
         String kubeconfig = Files.readString(server.kubeconfig());
         KubernetesClient client = lifecycle.add("client", connect(kubeconfig));
         await().atMost(Duration.ofMinutes(2))
@@ -39,14 +41,17 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                 .until(() -> client.raw("/api/v1/namespaces/default") != null);
         server.startControllers(
                 "deployment,replicaset,replicationcontroller,statefulset,job,cronjob,"
-                        + "resource-claim-controller,garbagecollector,serviceaccount");
+                        + "resource-claim-controller,garbagecollector,serviceaccount,"
+                        + "daemonset,resourcequota,persistentvolume-binder");
         server.startScheduler();
         lifecycle.add("kubelet", new StandInKubelet(client, ledger));
         return new ControlPlane(kubeconfig, client);
     }
 
     static KubernetesClient connect(String kubeconfig) {
-        return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+        Config config = Config.fromKubeconfig(kubeconfig);
+        config.setRequestRetryBackoffLimit(1); // A webhook that is down gives a 500.
+        return new KubernetesClientBuilder().withConfig(config).build();
     }
 
     void addNode(String name, int gpus) {
@@ -59,6 +64,26 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                             "conditions": [{"type": "Ready", "status": "True"}]}}
                 """
                         .formatted(name, GPU, gpus));
+        apply(
+"""
+apiVersion: storage.k8s.io/v1
+kind: CSINode
+metadata: {name: %1$s, annotations: {storage.alpha.kubernetes.io/migrated-plugins: kubernetes.io/aws-ebs}}
+spec: {drivers: [{name: ebs.csi.aws.com, nodeID: %1$s, allocatable: {count: 1}}]}
+"""
+                        .formatted(name));
+    }
+
+    void apply(String manifests) {
+        client.resourceList(manifests).serverSideApply();
+    }
+
+    /** Replaces the labels of the namespace, which are in YAML's flow style. */
+    void labelNamespace(String labels) {
+        apply(
+                "apiVersion: v1\nkind: Namespace\nmetadata: {name: default, labels: {"
+                        + labels
+                        + "}}");
     }
 
     /** Changes a node, if this cluster has it. */
@@ -69,17 +94,28 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
         }
     }
 
-    /** Asks admission and kube-scheduler whether they would take a further pod. */
-    boolean takes(String manifest) {
+    /** Asks admission and kube-scheduler whether they would take some further pods together. */
+    boolean takes(App app, int count) {
+        if (count == 0) {
+            return true;
+        }
+        if (app.nodeName()
+                .filter(node -> client.nodes().withName(node).get() == null)
+                .isPresent()) {
+            return false;
+        }
         var probe =
                 client.pods()
                         .inNamespace("default")
                         .resource(
-                                client.getKubernetesSerialization().unmarshal(manifest, Pod.class));
+                                client.getKubernetesSerialization()
+                                        .unmarshal(app.probe(count), Pod.class));
         try {
             probe.create();
         } catch (KubernetesClientException e) {
-            if (e.getCode() == 403) {
+            if (e.getCode() == 403
+                    || e.getMessage().contains("ValidatingAdmissionPolicy")
+                    || e.getMessage().contains("failed calling webhook")) {
                 return false;
             }
             throw e;
@@ -89,9 +125,14 @@ record ControlPlane(String kubeconfig, KubernetesClient client) {
                         .pollInterval(Duration.ofMillis(50))
                         .until(
                                 probe::get,
-                                pod -> pod == null || !pod.getStatus().getConditions().isEmpty());
+                                pod ->
+                                        pod == null
+                                                || pod.getSpec().getNodeName() != null
+                                                || !pod.getStatus().getConditions().isEmpty());
+        boolean fits =
+                (judged == null || judged.getSpec().getNodeName() != null) && takes(app, count - 1);
         probe.withGracePeriod(0).delete();
-        return judged == null || judged.getSpec().getNodeName() != null;
+        return fits;
     }
 
     List<Pod> pods() {

@@ -3,6 +3,7 @@ package dev.portolan.daemon.onecluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.io.Resources;
 
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
@@ -21,15 +22,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Tests that divided workloads behave as on one cluster that has all the nodes. Assertions are made
- * of both, unless they concern members. {@code -Dportolan.seeds=300} plays 300 histories.
+ * of both, unless they concern members. {@code -Dportolan.seeds=N} plays N histories of each kind.
  */
 @Tag("long")
 @Timeout(600)
@@ -44,15 +48,30 @@ class OneBigClusterIT {
     static void start() throws Exception {
         oracle = new OneClusterOracle(directory);
         oracle.addPriorityClass("urgent");
-        oracle.installInClusters(
+        oracle.clusters()
+                .subList(0, 3)
+                .forEach(cluster ->
+                        cluster.apply(
+                                "apiVersion: v1\n"
+                                        + "kind: ServiceAccount\n"
+                                        + "metadata: {name: local, namespace: default}"));
+        oracle.addDevices("alpha", "16Gi");
+        oracle.addDevices("beta", "80Gi");
+        oracle.addDevices("gamma", "40Gi");
+        String template =
                 """
-                apiVersion: node.k8s.io/v1
-                kind: RuntimeClass
-                metadata: {name: sandbox}
-                handler: sandbox
-                overhead: {podFixed: {cpu: 3}}
-                scheduling: {nodeSelector: {disk: ssd}, tolerations: [{key: special, operator: Exists}]}
-                """,
+                apiVersion: resource.k8s.io/v1
+                kind: ResourceClaimTemplate
+                metadata: {name: large, namespace: default}
+                spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, selectors: [
+                  {cel: {expression: "device.capacity['gpu.example.com'].memory.compareTo(quantity('40Gi')) >= 0"}}]}}]}}}
+                """;
+        oracle.apply(template);
+        oracle.clusters().forEach(cluster -> cluster.apply(template.replace("large", App.PROBE)));
+        oracle.installInClusters(
+                Resources.toString(
+                        Resources.getResource(OneBigClusterIT.class, "admission.yaml"),
+                        StandardCharsets.UTF_8),
                 admission -> !admission.runtimeClasses().orElse(Map.of()).isEmpty());
     }
 
@@ -248,6 +267,38 @@ class OneBigClusterIT {
         oracle.eventually(_ -> assertThat(suspensions("gamma")).isEmpty());
     }
 
+    @Test
+    void theRunOfACronJobMovesIfItsPodIsRefused() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha", "beta");
+        oracle.member("alpha").labelNamespace("admission: policy");
+        int minute = Instant.now().plusSeconds(65).atZone(ZoneOffset.UTC).getMinute();
+        oracle.apply(
+                App.of("CronJob", "hourly", 1)
+                        .withFields("hostPID: true,", "")
+                        .manifest()
+                        .replace("* * * * *", minute + " * * * *"));
+
+        oracle.eventually(side -> assertThat(side.pods().ready("hourly")).isOne());
+        assertThat(suspensions("alpha")).isEmpty();
+    }
+
+    @Test
+    void aCronJobThatReturnsRepeatsNoRun() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha");
+        oracle.apply(App.of("CronJob", "tick", 1).manifest().replace("Forbid", "Allow"));
+        oracle.eventually(side -> assertThat(side.pods().ready("tick")).isOne());
+        oracle.prefer("beta");
+        oracle.eventually(_ -> assertThat(oracle.member("beta").pods()).hasSize(1));
+        oracle.awaitStandstill();
+
+        oracle.prefer("alpha");
+        oracle.eventually(_ -> assertThat(suspensions("alpha")).containsExactly(false));
+        oracle.awaitStandstill();
+        oracle.check(side -> assertThat(side.pods().ready("tick")).isEqualTo(2));
+    }
+
     @ParameterizedTest
     @CsvSource({"CronJob, * * * * *, 0 0 29 2 *", "Job, backoffLimit: 99, suspend: true"})
     void anIdleWorkloadHoldsNoGpu(String kind, String busy, String idle) {
@@ -263,19 +314,10 @@ class OneBigClusterIT {
 
     @Test
     void claimsGoWhereTheirSelectorsFindFreeDevices() {
-        oracle.addDevices("alpha", "16Gi");
-        oracle.addDevices("beta", "80Gi");
-        oracle.addDevices("gamma", "40Gi");
+
         oracle.reset(ONE_NODE_EACH);
         oracle.prefer("alpha", "beta", "gamma");
-        oracle.apply(
-                """
-                apiVersion: resource.k8s.io/v1
-                kind: ResourceClaimTemplate
-                metadata: {name: large}
-                spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, selectors: [
-                  {cel: {expression: "device.capacity['gpu.example.com'].memory.compareTo(quantity('40Gi')) >= 0"}}]}}]}}}
-                """);
+
         String claim = "resourceClaims: [{name: gpu, resourceClaimTemplateName: large}],";
         App first = App.of("Deployment", "first", 3).withFields(claim, "");
         App second = App.of("Deployment", "second", 2).withFields(claim, "");
@@ -288,6 +330,22 @@ class OneBigClusterIT {
 
         rollOut(first.withReplicas(2));
         oracle.eventually(second::assertRolledOut);
+    }
+
+    @Test
+    void aMissingClaimTemplateIsNamed() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha");
+        App web =
+                App.of("Deployment", "web", 1)
+                        .withFields(
+                                "resourceClaims: [{name: gpu, resourceClaimTemplateName:"
+                                    + " mistyped}],",
+                                "");
+        oracle.apply(web.manifest());
+        oracle.eventually(_ ->
+                assertThat(oracle.describePlacements())
+                        .contains("mistyped, which the federation does not have"));
     }
 
     @Test

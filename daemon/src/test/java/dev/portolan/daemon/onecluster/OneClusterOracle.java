@@ -141,10 +141,22 @@ final class OneClusterOracle implements AutoCloseable {
             side.api().batch().v1().cronjobs().inNamespace(DEFAULT.name()).delete();
             side.api().batch().v1().jobs().inNamespace(DEFAULT.name()).delete();
             side.api().replicationControllers().inNamespace(DEFAULT.name()).delete();
+            side.api().apps().daemonSets().inNamespace(DEFAULT.name()).delete();
+            side.api()
+                    .pods()
+                    .inNamespace(DEFAULT.name())
+                    .withoutLabel("owned")
+                    .list()
+                    .getItems()
+                    .forEach(pod -> side.api().resource(pod).delete());
+            side.api().persistentVolumeClaims().inNamespace(DEFAULT.name()).delete();
         }
         for (ControlPlane cluster : clusters()) {
             await("all pods are gone").atMost(TIMEOUT).until(() -> cluster.pods().isEmpty());
             cluster.client().nodes().delete();
+            cluster.client().persistentVolumes().delete();
+            cluster.client().resourceQuotas().inNamespace(DEFAULT.name()).delete();
+            cluster.labelNamespace("");
             cluster.client().limitRanges().inNamespace(DEFAULT.name()).delete();
         }
         awaitNodes(0);
@@ -191,7 +203,7 @@ final class OneClusterOracle implements AutoCloseable {
                 spec:
                   resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}, {apiVersion: apps/v1, kind: StatefulSet},
                     {apiVersion: v1, kind: ReplicationController}, {apiVersion: apps/v1, kind: ReplicaSet}, {apiVersion: batch/v1, kind: Job}, {apiVersion: batch/v1, kind: CronJob},
-                    {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet}]
+                    {apiVersion: apps/v1, kind: DaemonSet}, {apiVersion: v1, kind: Pod}, {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet}]
                   replicas: {mode: Divide, division: %s}
                   clusterGroups: %s
                 """
@@ -250,8 +262,7 @@ final class OneClusterOracle implements AutoCloseable {
                   devices: [{name: a, capacity: {memory: {value: %2$s}}}, {name: b, capacity: {memory: {value: %2$s}}}]
                 """
                         .formatted(member, memory);
-        List.of(reference, member(member))
-                .forEach(cluster -> cluster.client().resourceList(manifests).serverSideApply());
+        List.of(reference, member(member)).forEach(cluster -> cluster.apply(manifests));
     }
 
     TestFederation control() {
@@ -281,7 +292,7 @@ final class OneClusterOracle implements AutoCloseable {
 
     /** Applies an object that only real clusters know, and waits until all members report it. */
     void installInClusters(String manifest, Predicate<PodAdmission> isReported) {
-        clusters().forEach(cluster -> cluster.client().resource(manifest).serverSideApply());
+        clusters().forEach(cluster -> cluster.apply(manifest));
         await().atMost(TIMEOUT)
                 .until(() ->
                         federation.members().stream()
@@ -318,20 +329,26 @@ final class OneClusterOracle implements AutoCloseable {
     }
 
     void check(Consumer<Side> assertion) {
-        for (Side side : sides) {
-            try {
-                assertion.accept(side);
-            } catch (AssertionError e) {
-                throw new AssertionError("in " + side.name() + ": " + e.getMessage(), e);
-            }
+        sides.forEach(side -> check(side, assertion));
+    }
+
+    private static void check(Side side, Consumer<Side> assertion) {
+        try {
+            assertion.accept(side);
+        } catch (AssertionError e) {
+            throw new AssertionError("in " + side.name() + ": " + e.getMessage(), e);
         }
     }
 
     void eventually(Consumer<Side> assertion) {
         try {
-            await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(300))
-                    .untilAsserted(() -> check(assertion));
+            for (Side side : sides) {
+                await().atMost(TIMEOUT)
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(
+                                (count, _) -> Duration.ofMillis(Math.min(200L * count, 2_000)))
+                        .untilAsserted(() -> check(side, assertion));
+            }
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + describePlacements(), e);
         }
@@ -356,16 +373,21 @@ final class OneClusterOracle implements AutoCloseable {
     /** Returns the decisions and the members' reports, for the message of a failure. */
     String describePlacements() {
         return federation.client().list(ResourceType.PLACEMENTS, DEFAULT).stream()
-                .map(placement ->
-                        "\n%s: %s\n  %s"
-                                .formatted(
-                                        placement.name(),
-                                        placement.at("status", "history"),
-                                        placement.at("status", "clusters")))
-                .collect(Collectors.joining());
+                        .map(placement ->
+                                "\n%s: %s\n  %s"
+                                        .formatted(
+                                                placement.name(),
+                                                placement.at("status", "history"),
+                                                placement.text("status", "reason")
+                                                        + placement.at("status", "clusters")))
+                        .collect(Collectors.joining())
+                + members.values().stream()
+                        .flatMap(member -> member.pods().stream())
+                        .map(pod -> pod.getMetadata().getName() + "@" + pod.getSpec().getNodeName())
+                        .collect(Collectors.joining(" ", "\npods: ", ""));
     }
 
-    private List<ControlPlane> clusters() {
+    List<ControlPlane> clusters() {
         return Stream.concat(Stream.of(reference), members.values().stream()).toList();
     }
 

@@ -61,7 +61,7 @@ final class PodLedger {
         return pod.getSpec().getContainers().getFirst().getImage();
     }
 
-    private static String appOf(Pod pod) {
+    static String appOf(Pod pod) {
         return pod.getMetadata().getLabels().get("app");
     }
 }

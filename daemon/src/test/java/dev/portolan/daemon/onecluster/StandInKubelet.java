@@ -45,7 +45,8 @@ final class StandInKubelet implements ResourceEventHandler<Pod>, AutoCloseable {
 
     @Override
     public void onAdd(Pod pod) {
-        if (pod.getSpec().getNodeName() != null && !pod.getMetadata().getName().equals(App.PROBE)) {
+        if (pod.getSpec().getNodeName() != null
+                && !pod.getMetadata().getName().startsWith(App.PROBE)) {
             after(Duration.ZERO, () -> sync(pod));
         }
     }

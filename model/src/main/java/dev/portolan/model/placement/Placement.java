@@ -264,7 +264,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param ready the number of ready replicas
      * @param observed the resources that the workload's pods use there
      * @param message the reason why the workload is not applied or not ready; otherwise empty
-     * @param pending the number of unschedulable pods
+     * @param pending the number of pods that are unschedulable or refused
      * @param idle the assigned replicas of a Job that need no pod, because it is suspended or
      *     nearly done
      * @param refusal present if the cluster refuses pods, or has done so
@@ -388,27 +388,33 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
     /**
      * Returns the replicas of a share that hold capacity. As on one cluster, those of an idle Job
-     * or CronJob hold none, nor do refused ones that no other member has taken. A quota counts them
+     * or CronJob hold none, nor do refused ones that no other member can take. A quota counts them
      * all.
      */
     public int holdingReplicas(ClusterReplicas share) {
         boolean isCronJob = workload().isCronJob();
         for (ClusterStatus report : status.clusters()) {
             if (report.cluster().equals(share.cluster())) {
-                int refused =
-                        report.refusal()
-                                .map(refusal -> Math.max(0, share.replicas() - refusal.accepted()))
-                                .orElse(0);
                 int wanted =
                         isCronJob
                                 ? 0
                                 : share.replicas()
                                         - report.idle()
-                                        - Math.min(refused, status.unplaced());
+                                        - strandedReplicas(share, report);
                 return Math.clamp(Math.max(wanted, report.observed().pods()), 0, share.replicas());
             }
         }
         return isCronJob ? 0 : share.replicas();
+    }
+
+    /** Pending pods without a refusal cannot move, like those of a DaemonSet or a started Job. */
+    private int strandedReplicas(ClusterReplicas share, ClusterStatus report) {
+        PodRefusal refusal = report.refusal().orElse(null);
+        if (refusal == null) {
+            return report.pending();
+        }
+        int refused = Math.max(0, share.replicas() - refusal.accepted());
+        return refusal.stalled() ? refused : Math.min(refused, status.unplaced());
     }
 
     /** Returns the requests of the {@link #holdingReplicas}. */

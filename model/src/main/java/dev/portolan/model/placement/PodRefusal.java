@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param movesAt the time from which the cap applies
  * @param podDigest a digest of the member's pod template
  * @param nodes the number of nodes that seemed to have room for a pod
+ * @param stalled whether the pods hold no capacity although the cap does not apply yet
+ * @param nodeDigest a digest of the nodes' free capacity when the refused replicas left
  * @param retryAt the time from which replicas that have no other place may try the member again;
  *     empty until the refused ones have left
  */
@@ -28,6 +30,8 @@ public record PodRefusal(
         Instant movesAt,
         String podDigest,
         int nodes,
+        boolean stalled,
+        String nodeDigest,
         Optional<Instant> retryAt)
         implements PodRefusalBuilder.With {
     /**
@@ -36,7 +40,7 @@ public record PodRefusal(
      */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /** The time from the departure of the refused replicas to {@link #retryAt}. */
+    /** The longest time from the departure of the refused replicas to {@link #retryAt}. */
     public static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
     public PodRefusal {

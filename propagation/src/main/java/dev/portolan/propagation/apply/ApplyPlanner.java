@@ -203,7 +203,7 @@ final class ApplyPlanner {
                 || Set.of(RemovalCause.Reason.Preempted, RemovalCause.Reason.Requested)
                         .contains(delete.cause().reason())
                 || context.controls().isForbidden(key, context.member())
-                || CronJobMoveRule.mayDelete(copy)) {
+                || CronJobMoveRule.mayDelete(copy, desired.template().content())) {
             return Optional.empty();
         }
         // A copy whose deletion is held goes on running.
@@ -356,8 +356,13 @@ final class ApplyPlanner {
     }
 
     private Document withUpdateLimits(DesiredObject desired, Document manifest) {
-        if (key.type().equals(ResourceType.CRON_JOBS) && !context.isPlacedHere(key)) {
-            return live.filter(CronJobMoveRule::maySuspend).isPresent()
+        if (key.type().equals(ResourceType.CRON_JOBS)) {
+            Document template = desired.template().content();
+            if (context.isPlacedHere(key)) {
+                return CronJobMoveRule.arriving(
+                        manifest, live.orElseGet(Document::empty), template);
+            }
+            return live.filter(copy -> CronJobMoveRule.maySuspend(copy, template)).isPresent()
                     ? CronJobMoveRule.suspended(manifest)
                     : manifest;
         }

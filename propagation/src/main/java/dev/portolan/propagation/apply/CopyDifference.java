@@ -121,6 +121,7 @@ record CopyDifference(
         DriftRule rule = context.controls().drift(apply.key());
         return rule.equals(DriftRule.CORRECT)
                         || SuspensionRule.isFencing(apply, context)
+                        || apply.body().has("status", "lastScheduleTime")
                         || ClaimRetention.isStopped(apply.body())
                         || apply.cached().filter(ClaimRetention::isStopped).isPresent()
                 ? DriftRule.CORRECT

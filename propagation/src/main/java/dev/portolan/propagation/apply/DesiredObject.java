@@ -162,11 +162,12 @@ public record DesiredObject(
 
     /**
      * Returns true if no write to a member depends on the differences from another version. Only
-     * the results of a Job or Pod are read from a template's status.
+     * the runs of a Job, CronJob or Pod are read from a template's status.
      */
     public boolean isPropagatedLike(DesiredObject other) {
         StoredObject theirs = other.template;
         return !JobOutcome.appliesTo(key().type())
+                && !key().type().equals(ResourceType.CRON_JOBS)
                 && template.created().equals(theirs.created())
                 && other.equals(withTemplate(theirs))
                 && template.content().equalsIgnoringStatus(theirs.content());

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
+import com.google.common.math.IntMath;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.members.UpdateLimits;
@@ -43,7 +44,7 @@ record RollingUpdateRule(
         ResourceType type = desired.key().type();
         UpdateProgress own = progress.get(member);
         int replicas = replicasIn(member);
-        int total = Math.max(replicas, totalReplicas());
+        int total = Math.max(replicas, IntMath.saturatedAdd(totalReplicas(), unplaced()));
         RollingUpdate local = RollingUpdate.of(type, manifest, replicas).orElse(null);
         if (own == null || local == null) {
             return manifest;
@@ -94,7 +95,8 @@ record RollingUpdateRule(
      */
     private long leftByOthers(RollingUpdate whole, UpdateProgress own) {
         long unclaimed = whole.maxUnavailable();
-        long spare = (long) replicasIn(member) + whole.maxUnavailable() - shareOf(member);
+        long spare =
+                (long) replicasIn(member) + whole.maxUnavailable() - shareOf(member) - unplaced();
         boolean isPreceded = false;
         for (var entry : Maps.filterKeys(progress, name -> !name.equals(member)).entrySet()) {
             ClusterName name = entry.getKey();
@@ -107,6 +109,14 @@ record RollingUpdateRule(
         }
         // Broken pods may be what the others wait for, so they go first.
         return Math.min(unclaimed, Math.max(own.broken(), isPreceded ? 0 : spare));
+    }
+
+    /** Replicas without a member are unavailable, like pending pods on one cluster. */
+    private int unplaced() {
+        return Math.max(
+                0,
+                desired.asked()
+                        - desired.shares().values().stream().mapToInt(Integer::intValue).sum());
     }
 
     private int totalReplicas() {

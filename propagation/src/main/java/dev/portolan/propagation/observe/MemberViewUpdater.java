@@ -196,9 +196,16 @@ final class MemberViewUpdater {
         adoptable.onStrayChanged(key, Optional.empty());
         adoptable.onChanged(key.type(), before, after);
         orphans.onChanged(key, after).ifPresent(outdated::add);
-        managedObjects.find(key).ifPresent(copy -> managedByUid.remove(copy.uid()));
+        managedObjects
+                .find(key)
+                .ifPresent(copy ->
+                        PodRefusals.subjectsOf(key.type(), copy).forEach(managedByUid::remove));
         managedObjects = managedObjects.updated(key, input.snapshot().findManaged(key, federation));
-        managedObjects.find(key).ifPresent(copy -> managedByUid.put(copy.uid(), key));
+        managedObjects
+                .find(key)
+                .ifPresent(copy ->
+                        PodRefusals.subjectsOf(key.type(), copy)
+                                .forEach(uid -> managedByUid.put(uid, key)));
         Function<Document, Stream<ServiceRef>> readers =
                 object -> ServiceReports.readersOf(key, object);
         outdatedServices.addAll(reindex(objectsByService, key, before, after, readers));
@@ -337,7 +344,8 @@ final class MemberViewUpdater {
         Optional<DesiredObject> desired = input.desiredState().byKey().find(key);
         var refusals =
                 new PodRefusals(
-                        eventsByUid.get(live.uid()).stream()
+                        PodRefusals.subjectsOf(key.type(), live)
+                                .flatMap(uid -> eventsByUid.get(uid).stream())
                                 .sorted()
                                 .flatMap(event -> input.snapshot().find(event).stream())
                                 .toList());
@@ -347,7 +355,7 @@ final class MemberViewUpdater {
                 .orElse(report)
                 .withPodFindings(
                         refusals.find(key.type(), live, owned),
-                        readyLimit.applyAsInt(owned),
+                        Math.min(readyLimit.applyAsInt(owned), servingLimit(key, owned)),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
                                 : ContainerTrouble.failureOf(live, owned, input.snapshot()))
@@ -356,6 +364,13 @@ final class MemberViewUpdater {
                                 ? ContainerTrouble.countUnreadyOldPods(
                                         live, owned, input.snapshot())
                                 : 0);
+    }
+
+    /** A status still counts a pod for a moment after a scale-down has stopped it. */
+    private static int servingLimit(ResourceKey key, List<Document> owned) {
+        return DesiredObject.SCALABLE_TYPES.contains(key.type()) && !owned.isEmpty()
+                ? (int) PodIndex.serving(owned).count()
+                : Integer.MAX_VALUE;
     }
 
     private void updateService(ServiceRef service) {

@@ -63,25 +63,37 @@ public final class PodRefusals {
         if (type.equals(ResourceType.STATEFUL_SETS)
                 && lacksReplicas
                 && !waitsForPredecessor(workload, pods)) {
-            return fromEvent(workload, pods, true);
+            return fromEvent(workload.uid(), pods, true);
         }
         if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
             boolean started =
                     !pods.isEmpty()
-                            || statusCount(workload, "succeeded") + statusCount(workload, "failed")
-                                    > 0;
-            return fromEvent(workload, pods, !started);
+                            || statusCount(workload, "succeeded") > 0
+                            || !workload.text("status", "failedIndexes").isEmpty();
+            return fromEvent(workload.uid(), pods, !started);
+        }
+        if (type.equals(ResourceType.CRON_JOBS) && pods.isEmpty()) {
+            return subjectsOf(type, workload)
+                    .flatMap(job -> fromEvent(job, pods, true).stream())
+                    .findFirst();
         }
         if (type.equals(ResourceType.DAEMON_SETS)
                 && pods.size() < statusCount(workload, "desiredNumberScheduled")) {
-            return fromEvent(workload, pods, false);
+            return fromEvent(workload.uid(), pods, false);
         }
         return Optional.empty();
     }
 
+    /** Returns the UIDs of the objects whose events concern a copy: itself, or a CronJob's runs. */
+    static Stream<String> subjectsOf(ResourceType type, Document copy) {
+        return type.equals(ResourceType.CRON_JOBS)
+                ? copy.items("status", "active").stream().map(job -> job.path("uid").asText())
+                : Stream.of(copy.uid());
+    }
+
     private Optional<WorkloadReport.Refused> fromEvent(
-            Document workload, List<Document> pods, boolean movable) {
-        return Optional.ofNullable(events.get(workload.uid()))
+            String uid, List<Document> pods, boolean movable) {
+        return Optional.ofNullable(events.get(uid))
                 .filter(event ->
                         pods.stream()
                                 .map(pod -> pod.text("metadata", "creationTimestamp"))

@@ -138,8 +138,6 @@ final class PlacementStatusBuilder {
             MemberView view, Optional<PodRefusal> refusal, boolean isUpToDate) {
         WorkloadReport report = view.workloads().get(workload);
 
-        Optional<WorkloadReport.UnschedulablePods> unschedulable =
-                report == null ? Optional.empty() : report.unschedulable();
         return new Placement.ClusterStatus(
                 view.member(),
                 report == null ? Optional.empty() : report.appliedRevision(),
@@ -148,7 +146,7 @@ final class PlacementStatusBuilder {
                         ? ResourceVector.ZERO
                         : report.podRequests().atMost(PodRequest.MAX_AMOUNT),
                 message(view, isUpToDate),
-                unschedulable.map(WorkloadReport.UnschedulablePods::pods).orElse(0),
+                report == null ? 0 : pendingPods(report, view),
                 isUpToDate ? idleReplicas(view) : 0,
                 refusal,
                 isUpToDate ? Optional.empty() : firstProblem(view));
@@ -159,10 +157,22 @@ final class PlacementStatusBuilder {
         if (job == null || !workload.type().equals(ResourceType.JOBS)) {
             return 0;
         }
-        int wanted = Math.max(0, PodRefusals.desiredJobPods(job));
+        return Math.max(0, shareOf(view) - Math.max(0, PodRefusals.desiredJobPods(job)));
+    }
+
+    private int pendingPods(WorkloadReport report, MemberView view) {
+        return report.unschedulable().map(WorkloadReport.UnschedulablePods::pods).orElse(0)
+                + report.refused()
+                        .map(refused ->
+                                Math.max(
+                                        0, shareOf(view) - idleReplicas(view) - refused.accepted()))
+                        .orElse(0);
+    }
+
+    private int shareOf(MemberView view) {
         return placement.spec().clusters().stream()
                 .filter(share -> share.cluster().equals(view.member()))
-                .mapToInt(share -> Math.max(0, share.replicas() - wanted))
+                .mapToInt(ClusterReplicas::replicas)
                 .sum();
     }
 
@@ -206,6 +216,20 @@ final class PlacementStatusBuilder {
             CopyProblem problem = view.problems().get(key);
             if (problem != null) {
                 messages.add(key.type() + " " + key.name() + ": " + problem.message());
+            } else if (key.type().group().equals(ResourceType.RESOURCE_CLAIMS.group())
+                    && dependency.goesTo(view.member())
+                    && !view.managedObjects().containsKey(key)
+                    && report != null
+                    && report.running() < report.replicas()
+                    && report.unschedulable().isEmpty()) {
+                // The member's scheduler does not look at such a pod, so nothing else says why it
+                // waits.
+                messages.add(
+                        "pods wait for "
+                                + key.type()
+                                + " "
+                                + key.name()
+                                + ", which the federation does not have");
             }
         }
         return MessageText.abbreviate(String.join("; ", messages));

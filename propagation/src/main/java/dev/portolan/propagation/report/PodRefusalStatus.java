@@ -36,9 +36,15 @@ import java.util.Optional;
  * are ignored. Pure.
  *
  * @param share the replicas that the placement assigns to the member
+ * @param unhealthySince the time since which the workload has lacked ready replicas
  */
 record PodRefusalStatus(
-        DesiredObject desired, MemberCluster member, MemberView view, int share, Instant now) {
+        DesiredObject desired,
+        MemberCluster member,
+        MemberView view,
+        int share,
+        Instant unhealthySince,
+        Instant now) {
     /** The grace period if the summary agrees that no node has room. */
     private static final Duration WHEN_FULL = Duration.ofSeconds(3);
 
@@ -48,9 +54,13 @@ record PodRefusalStatus(
     /** The pod that the member gets, after overrides and admission. */
     private record Pod(JsonNode template, ResourceVector request, NodeConstraints constraints) {
         String digest() {
-            return Hashing.farmHashFingerprint64()
-                    .hashUnencodedChars(template.toString() + request)
-                    .toString();
+            return digestOf(template.toString() + request);
+        }
+
+        boolean mounts(String source) {
+            return template.at("/spec/volumes")
+                    .valueStream()
+                    .anyMatch(volume -> volume.has(source));
         }
 
         int nodesWithRoom(MemberNodes nodes) {
@@ -59,6 +69,9 @@ record PodRefusalStatus(
     }
 
     Optional<PodRefusal> next(Optional<PodRefusal> stored) {
+        if (desired.key().type().equals(ResourceType.CRON_JOBS) && !desired.limits().isDivided()) {
+            return Optional.empty();
+        }
         Optional<WorkloadReport> report = Optional.ofNullable(view.workloads().get(desired.key()));
         try {
             return report.flatMap(WorkloadReport::refused)
@@ -86,10 +99,7 @@ record PodRefusalStatus(
     private Optional<PodRefusal> ofUnschedulable(
             WorkloadReport report, Optional<PodRefusal> stored) {
         return report.unschedulable()
-                .flatMap(pods ->
-                        accepted(report, pods)
-                                .map(count ->
-                                        ongoing(stored, count, pods.message(), gracePeriod(pods))));
+                .flatMap(pods -> accepted(report, pods).map(count -> waiting(stored, count, pods)));
     }
 
     /** Returns the replicas that the member can run; empty if moving the others does not help. */
@@ -104,11 +114,11 @@ record PodRefusalStatus(
                             || CustomRun.of(desired.template().content())
                                     .startedIn()
                                     .contains(member.name())
-                            || copy.at("status", "failed").asInt() > 0;
+                            || !copy.text("status", "failedIndexes").isEmpty();
             return Optional.of(0)
                     .filter(_ ->
                             !hasStarted
-                                    && desired.isWorkload()
+                                    && (desired.isWorkload() || type.equals(ResourceType.CRON_JOBS))
                                     && !type.equals(ResourceType.DAEMON_SETS));
         }
         // A replica of a custom kind may have several pods.
@@ -129,30 +139,36 @@ record PodRefusalStatus(
         return Optional.of(report.desired() - 1).filter(_ -> isStuck);
     }
 
-    private Duration gracePeriod(WorkloadReport.UnschedulablePods pods) {
+    /** A pod with volumes waits longer, but soon stops holding capacity. */
+    private PodRefusal waiting(
+            Optional<PodRefusal> stored, int accepted, WorkloadReport.UnschedulablePods pods) {
         Pod pod = pod();
-        boolean hasClaim =
-                desired.hasSingleWriter()
-                        || pod.template()
-                                .at("/spec/volumes")
-                                .valueStream()
-                                .anyMatch(volume ->
-                                        volume.has("ephemeral")
-                                                || volume.has("persistentVolumeClaim"));
+        if (pods.isNominated() || expectsRoom(pod)) {
+            return ongoing(stored, accepted, pods.message(), MAX_WAIT);
+        }
+        boolean isFull = pod.nodesWithRoom(nodes()) == 0;
+        if (desired.hasSingleWriter()
+                || pod.mounts("persistentVolumeClaim")
+                || (pod.mounts("ephemeral") && !isFull)) {
+            PodRefusal refusal = ongoing(stored, accepted, pods.message(), MAX_WAIT);
+            return refusal.withStalled(
+                    !now.isBefore(refusal.since().plus(PodRefusal.GRACE_PERIOD)));
+        }
+        return ongoing(
+                stored, accepted, pods.message(), isFull ? WHEN_FULL : PodRefusal.GRACE_PERIOD);
+    }
+
+    private boolean expectsRoom(Pod pod) {
         boolean mayGrow =
                 pod.nodesWithRoom(MemberNodes.atMaximum(member))
                         > pod.nodesWithRoom(MemberNodes.existing(member));
-        boolean roomIsComing =
-                view.inventory().stream()
+        return mayGrow
+                || view.inventory().stream()
                         .flatMap(inventory -> inventory.releases().stream())
                         .anyMatch(node ->
                                 node.owners().contains(desired.key())
                                         || (node.afterwards().covers(pod.request())
                                                 && !node.free().covers(pod.request())));
-        if (pods.isNominated() || hasClaim || mayGrow || roomIsComing) {
-            return MAX_WAIT;
-        }
-        return pod.nodesWithRoom(nodes()) == 0 ? WHEN_FULL : PodRefusal.GRACE_PERIOD;
     }
 
     /**
@@ -175,6 +191,8 @@ record PodRefusalStatus(
                                         now.plus(grace),
                                         pod.digest(),
                                         pod.nodesWithRoom(nodes()),
+                                        /* stalled= */ false,
+                                        "",
                                         Optional.empty()));
         Instant movesAt =
                 now.isBefore(refusal.movesAt())
@@ -186,6 +204,7 @@ record PodRefusalStatus(
                 .accepted(accepted)
                 .message(MessageText.abbreviate(message))
                 .movesAt(movesAt)
+                .stalled(false)
                 .build();
     }
 
@@ -200,10 +219,48 @@ record PodRefusalStatus(
         boolean holds =
                 !now.isBefore(past.movesAt())
                         && past.podDigest().equals(pod.digest())
-                        && pod.nodesWithRoom(nodes()) <= past.nodes()
-                        && !(expires && past.mayRetry(now));
-        Instant retryAt = past.retryAt().orElse(now.plus(PodRefusal.RETRY_DELAY));
-        return Optional.of(past.withRetryAt(Optional.of(retryAt))).filter(_ -> holds);
+                        && (pod.nodesWithRoom(nodes()) <= past.nodes() || updateNeedsTheRoom())
+                        && !(expires
+                                && past.mayRetry(now)
+                                && !now.isBefore(past.movesAt().plus(PodRefusal.RETRY_DELAY)));
+        return holds ? Optional.of(withRetry(past)) : Optional.empty();
+    }
+
+    private boolean updateNeedsTheRoom() {
+        Document copy = view.managedObjects().get(desired.key());
+        return copy != null
+                && desired.updatesAsAWhole()
+                && RollingUpdate.needsSpareRoom(desired.key().type(), desired.template().content())
+                && RollingUpdate.mayHaveOldPods(desired.key().type(), copy);
+    }
+
+    /**
+     * Any pod that comes or goes may settle a conflict, an affinity or a quota. In a busy member
+     * that happens all the time, so the delay grows with the workload's wait.
+     */
+    private PodRefusal withRetry(PodRefusal past) {
+        String digest = digestOf(nodes().shapes().toString());
+        if (past.retryAt().isEmpty()) {
+            return past.with()
+                    .stalled(false)
+                    .nodeDigest(digest)
+                    .retryAt(Optional.of(now.plus(PodRefusal.RETRY_DELAY)))
+                    .build();
+        }
+        Instant earliest =
+                past.movesAt()
+                        .plus(
+                                Duration.between(
+                                                Comparators.min(unhealthySince, past.since()),
+                                                past.since())
+                                        .dividedBy(4));
+        return digest.equals(past.nodeDigest())
+                ? past
+                : past.withRetryAt(past.retryAt().map(time -> Comparators.min(time, earliest)));
+    }
+
+    private static String digestOf(String text) {
+        return Hashing.farmHashFingerprint64().hashUnencodedChars(text).toString();
     }
 
     private MemberNodes nodes() {

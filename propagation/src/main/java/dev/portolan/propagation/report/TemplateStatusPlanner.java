@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.placement.UnhealthyMember;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,6 +20,7 @@ import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.CustomRun;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.propagation.apply.CronJobMoveRule;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.apply.OverrideFailure;
@@ -132,6 +134,11 @@ final class TemplateStatusPlanner {
                         status.refusal()
                                 .ifPresent(stored -> refusals.put(status.cluster(), stored)));
         refusals.keySet().retainAll(snapshot.members().keySet());
+        Instant unhealthySince =
+                Condition.find(placement.status().conditions(), Placement.HEALTHY)
+                        .filter(healthy -> !healthy.isTrue())
+                        .map(Condition::lastTransitionTime)
+                        .orElse(now);
         views.forEach((name, view) -> {
             FederationSnapshot.Member member = snapshot.members().get(name);
             if (member != null && view.observed()) {
@@ -141,6 +148,7 @@ final class TemplateStatusPlanner {
                                 member.cluster(),
                                 view,
                                 desired.shares().getOrDefault(name, 0),
+                                unhealthySince,
                                 now);
                 refusals.compute(
                         name, (_, stored) -> status.next(Optional.ofNullable(stored)).orElse(null));
@@ -180,6 +188,11 @@ final class TemplateStatusPlanner {
             return Optional.empty(); // The status of one version does not fit another.
         }
         Optional<Document> next = TemplateStatusAggregator.next(input);
+        if (template.key().type().equals(ResourceType.CRON_JOBS)) {
+            next =
+                    Optional.of(withRefusedRunDue(next.orElse(template.content()), input))
+                            .filter(changed -> !changed.equals(template.content()));
+        }
         CustomRun run =
                 desired.interpreter()
                         .filter(WorkloadInterpreter::runsOnce)
@@ -194,6 +207,16 @@ final class TemplateStatusPlanner {
                                             .orElse(template.content())));
         }
         return next.map(changed -> Write.replace(desired.template(), changed));
+    }
+
+    private Document withRefusedRunDue(Document cronJob, StatusAggregationInput input) {
+        return snapshot.placementOf(input.desired().key()).stream()
+                .flatMap(placement -> refusals(placement, input.desired()).entrySet().stream())
+                .filter(entry ->
+                        entry.getValue().retryAt().isEmpty()
+                                && !now.isBefore(entry.getValue().movesAt()))
+                .flatMap(entry -> Stream.ofNullable(input.copies().get(entry.getKey())))
+                .reduce(cronJob, CronJobMoveRule::withRunDue);
     }
 
     /**

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.resource.Document;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -39,10 +41,57 @@ final class CronJobMoveRuleTest {
 
         assertThat(
                         List.of(
-                                CronJobMoveRule.maySuspend(copy),
+                                CronJobMoveRule.maySuspend(copy, active),
                                 CronJobMoveRule.blocksSuccessor(copy),
-                                CronJobMoveRule.mayDelete(copy)))
+                                CronJobMoveRule.mayDelete(copy, active)))
                 .containsExactly(suspends, blocks, deletes);
         assertThat(UpdateLimits.lift(copy).at("spec", "suspend").asBoolean()).isFalse();
+    }
+
+    @Test
+    void aCopyThatReturnsResumesOnlyWhenItKnowsTheLatestRun() {
+        Document manifest = Document.parse("{\"spec\": {}}");
+        Document template = cronJob("", "10:05:00", "{}");
+        Document first =
+                CronJobMoveRule.arriving(
+                        manifest,
+                        CronJobMoveRule.suspended(cronJob("", "10:00:00", "{}")),
+                        template);
+        assertThat(first.at("spec", "suspend").asBoolean()).isTrue();
+        assertThat(first.text("status", "lastScheduleTime")).endsWith("10:05:00Z");
+        assertThat(List.of(first, Document.empty()))
+                .map(copy -> CronJobMoveRule.arriving(manifest, copy, template))
+                .containsOnly(manifest);
+    }
+
+    @Test
+    void aRefusedRunStartsElsewhereOnlyWhenItsCopyIsGone() {
+        Document copy = cronJob("", "10:00:00", "{}");
+        Document due = CronJobMoveRule.withRunDue(copy, copy);
+        assertThat(CronJobMoveRule.mayDelete(CronJobMoveRule.suspended(copy), due)).isTrue();
+        assertThat(List.of(due, cronJob("", "09:59:59", "")))
+                .map(template ->
+                        CronJobMoveRule.arriving(Document.empty(), Document.empty(), template)
+                                .has("status"))
+                .containsExactly(false, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'suspend': true",
+                "'startingDeadlineSeconds': 5",
+                "'jobTemplate': {'spec': {'completions': 2}}"
+            })
+    void aRunThatCouldBeLostOrRepeatedStays(String spec) {
+        Document copy = cronJob(spec, "10:00:00", "{}");
+        assertThat(CronJobMoveRule.withRunDue(copy, copy)).isEqualTo(copy);
+    }
+
+    private static Document cronJob(String spec, String lastRun, String active) {
+        return Document.parse(
+                "{'spec': {%s}, 'status': {'lastScheduleTime': '2027-01-01T%sZ', 'active': [%s]}}"
+                        .formatted(spec, lastRun, active)
+                        .replace('\'', '"'));
     }
 }

@@ -47,17 +47,28 @@ final class PodRefusalStatusTest {
                      "template": {"spec": {"containers": [{"resources": {"requests": {"cpu": "2"}}}]}}}}
                     """);
     private Optional<PodRefusal> stored = Optional.empty();
+    private Instant unhealthySince = Instant.EPOCH;
 
     @Test
     void aRefusalHoldsUntilMoreNodesHaveRoom() {
         refuseAndLeave();
-        member = aCluster("fra").withNodes(1, 16, 8);
+
         step(TestMemberViews.ready(FRA), 0, 9_000);
         assertThat(stored.orElseThrow().retryAt()).contains(Instant.ofEpochSecond(320));
 
         member = aCluster("fra").withNodes(2, 4, 8);
         step(TestMemberViews.ready(FRA), 0, 9_001);
         assertThat(stored).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 15", "400, 115", "9000, 320"})
+    void aChangeOfTheNodesAllowsARetryThatBacksOff(int waited, int retry) {
+        unhealthySince = Instant.EPOCH.minusSeconds(waited);
+        refuseAndLeave();
+        member = aCluster("fra").withNodes(1, 16, 8);
+        step(TestMemberViews.ready(FRA), 0, 30);
+        assertThat(stored.orElseThrow().retryAt()).contains(Instant.ofEpochSecond(retry));
     }
 
     @Test
@@ -111,6 +122,12 @@ final class PodRefusalStatusTest {
                                 .addObject()
                                 .putObject("ephemeral"));
         assertThat(graceSeconds(pending(1, false))).isEqualTo(300);
+        assertThat(stored.orElseThrow().stalled()).isFalse();
+        step(pending(1, false), 2, 15);
+        assertThat(stored.orElseThrow().stalled()).isTrue();
+
+        member = aCluster("fra").withNodes(1, 1, 8);
+        assertThat(graceSeconds(pending(1, false))).as("if no node has room anyway").isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -180,7 +197,12 @@ final class PodRefusalStatusTest {
                         .withLimits(new PodLimits(false, Optional.empty(), Optional.empty(), true));
         stored =
                 new PodRefusalStatus(
-                                desired, member.build(), view, share, Instant.ofEpochSecond(second))
+                                desired,
+                                member.build(),
+                                view,
+                                share,
+                                unhealthySince,
+                                Instant.ofEpochSecond(second))
                         .next(stored);
     }
 }

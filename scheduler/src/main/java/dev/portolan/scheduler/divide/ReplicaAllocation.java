@@ -13,6 +13,7 @@ import java.util.Map;
 public final class ReplicaAllocation {
     private final int[] shares;
     private final BitSet chosen = new BitSet();
+    private int placed;
     private int unplaced;
     private int withheld;
     private int blockedByQuota;
@@ -67,6 +68,7 @@ public final class ReplicaAllocation {
     /** Adds replicas to a cluster's share. */
     public void add(int cluster, int replicas) {
         shares[cluster] += replicas;
+        placed += replicas;
         if (shares[cluster] > 0) {
             choose(cluster);
         }
@@ -74,7 +76,8 @@ public final class ReplicaAllocation {
 
     /** Clears all assignments, because {@code allOrNothing} forbids a partial placement. */
     public void withholdAll() {
-        withheld = placed();
+        withheld = placed;
+        placed = 0;
         Arrays.fill(shares, 0);
         chosen.clear();
     }
@@ -84,7 +87,7 @@ public final class ReplicaAllocation {
     }
 
     public int placed() {
-        return Arrays.stream(shares).sum();
+        return placed;
     }
 
     public void setUnplaced(int replicas) {

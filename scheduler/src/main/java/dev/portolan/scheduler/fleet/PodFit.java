@@ -152,10 +152,10 @@ final class PodFit {
      * Returns 1 if no pod is placed.
      */
     double relativePodSize() {
-        double pods =
-                claims.stream()
-                        .mapToDouble(reservedCapacity -> reservedCapacity.total().pods())
-                        .sum();
+        double pods = 0;
+        for (ReservedCapacity claim : claims) {
+            pods += claim.total().pods();
+        }
         double ratios = 0;
         int counted = 0;
         for (int i = 0; i < requested.length && pods > 0; i++) {
@@ -176,7 +176,7 @@ final class PodFit {
     /** Returns the resources that other workloads have reserved on a cluster but do not use yet. */
     private ResourceVector pendingOfOthers(int cluster) {
         ResourceVector pending = claims.get(cluster).pending();
-        OwnResources ownOnCluster = ownResources.get(cluster);
+        OwnResources ownOnCluster = pending.pods() == 0 ? null : ownResources.get(cluster);
         return ownOnCluster == null ? pending : excludingOwn(pending, ownOnCluster.pending());
     }
 

@@ -46,8 +46,12 @@ public final class QuotaAllowance {
         this.pod = request.workload().request();
         this.demands = context.demands();
         this.cap = cap;
-        this.current =
-                IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
+        this.current = new int[context.clusterCount()];
+        long assigned = 0;
+        for (int c = 0; c < current.length; c++) {
+            current[c] = context.replicasOn(c);
+            assigned += current[c];
+        }
         boolean hasReplicas = demands.hasReplicas();
         boolean hasClusterLimits =
                 hasReplicas
@@ -73,7 +77,7 @@ public final class QuotaAllowance {
                 tightestSoFar = limit;
             }
         }
-        long assigned = IntStream.of(current).asLongStream().sum();
+
         this.maxTotal = Math.clamp(assigned, fits, Integer.MAX_VALUE);
         this.tightest = tightestSoFar;
     }

@@ -119,7 +119,7 @@ spec:
                       ready: {type: integer, format: int32, description: The number of ready replicas.}
                       observed: {$ref: dev.portolan.Resources, description: The resources that the workload's pods use in the cluster.}
                       message: {type: string, description: The reason why the workload is not applied or not ready.}
-                      pending: {type: integer, format: int32, description: The number of unschedulable pods.}
+                      pending: {type: integer, format: int32, description: The number of pods that are unschedulable or refused.}
                       idle: {type: integer, format: int32, minimum: 0, description: "The assigned replicas of a Job that need no pod, because it is suspended or nearly done."}
                       notApplied: {type: string, enum: [Waiting, OverrideFailed, AlreadyExists, Invalid, WriteFailed], description: The reason why the object or a dependency is not applied. The message has the details.}
                       refusal:
@@ -133,6 +133,8 @@ spec:
                           movesAt: {type: string, format: date-time, description: The time from which the refused replicas move.}
                           podDigest: {type: string, description: A digest of the refused pod template. The limit ends when that changes.}
                           nodes: {type: integer, format: int32, description: The nodes that seemed to have room for a pod. The limit ends when there are more.}
+                          stalled: {type: boolean, description: "True while pods wait for their volumes' nodes, and hold no capacity."}
+                          nodeDigest: {type: string, description: A digest of the nodes' free capacity. A change brings retryAt forward.}
                           retryAt: {type: string, format: date-time, description: The time from which replicas that have no other place may try the cluster again.}
                 history:
                   type: array
