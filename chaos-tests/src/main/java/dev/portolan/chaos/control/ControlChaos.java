@@ -1,9 +1,9 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
-import dev.portolan.chaos.fuzz.GitCommit;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
 import dev.portolan.control.engines.LogEngine;
+import dev.portolan.model.simulation.GitCommit;
 
 import org.jspecify.annotations.Nullable;
 

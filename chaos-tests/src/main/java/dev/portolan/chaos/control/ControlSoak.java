@@ -1,7 +1,7 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.chaos.fuzz.GitCommit;
-import dev.portolan.chaos.fuzz.TsvFile;
+import dev.portolan.model.simulation.GitCommit;
+import dev.portolan.model.simulation.TsvFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,7 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.chaos.fuzz.TsvFile;
 import dev.portolan.control.engines.LogEngine;
+import dev.portolan.model.simulation.TsvFile;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package dev.portolan.chaos.fuzz;
 
+import dev.portolan.model.simulation.GitCommit;
+import dev.portolan.model.simulation.TsvFile;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

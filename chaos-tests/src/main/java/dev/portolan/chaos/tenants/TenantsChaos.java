@@ -1,8 +1,8 @@
 package dev.portolan.chaos.tenants;
 
 import dev.portolan.chaos.control.DirectoryTrees;
-import dev.portolan.chaos.fuzz.GitCommit;
-import dev.portolan.chaos.fuzz.TsvFile;
+import dev.portolan.model.simulation.GitCommit;
+import dev.portolan.model.simulation.TsvFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

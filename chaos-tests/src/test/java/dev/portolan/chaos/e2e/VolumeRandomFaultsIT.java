@@ -1,7 +1,7 @@
 package dev.portolan.chaos.e2e;
 
-import dev.portolan.chaos.fuzz.GitCommit;
-import dev.portolan.chaos.fuzz.TsvFile;
+import dev.portolan.model.simulation.GitCommit;
+import dev.portolan.model.simulation.TsvFile;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

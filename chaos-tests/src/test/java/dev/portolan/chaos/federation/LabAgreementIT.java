@@ -6,10 +6,10 @@ import com.google.common.base.Stopwatch;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Streams;
 
-import dev.portolan.chaos.fuzz.GitCommit;
-import dev.portolan.chaos.fuzz.TsvFile;
 import dev.portolan.model.fixture.LabLayout;
+import dev.portolan.model.simulation.GitCommit;
 import dev.portolan.model.simulation.Seeds;
+import dev.portolan.model.simulation.TsvFile;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;

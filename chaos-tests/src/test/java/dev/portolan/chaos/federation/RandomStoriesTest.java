@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 
-import dev.portolan.chaos.fuzz.GitCommit;
-import dev.portolan.chaos.fuzz.TsvFile;
+import dev.portolan.model.simulation.GitCommit;
 import dev.portolan.model.simulation.Seeds;
+import dev.portolan.model.simulation.TsvFile;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

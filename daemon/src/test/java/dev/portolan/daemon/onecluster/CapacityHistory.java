@@ -181,7 +181,10 @@ final class CapacityHistory {
         }
     }
 
-    /** An update that lacked room may go on in any later round. */
+    /**
+     * An update that lacked room may go on in any later round, and a StatefulSet that is renumbered
+     * may stop one pod.
+     */
     private void update(Map<String, Integer> floors) {
         for (App app : List.copyOf(apps.values())) {
             if (app.rolls() && random.nextInt(3) == 0) {
@@ -193,7 +196,7 @@ final class CapacityHistory {
                                         + ":"
                                         + log.size()));
             }
-            if (!apps.get(app.name()).image().equals("app:0")) {
+            if (app.kind().equals("StatefulSet") || !apps.get(app.name()).image().equals("app:0")) {
                 floors.computeIfPresent(app.name(), (_, floor) -> Math.min(floor, app.minReady()));
             }
         }
@@ -243,16 +246,25 @@ final class CapacityHistory {
                         default -> total < app.replicas();
                     };
             if (waits) {
-                assertThat(side.clusters())
+                assertThat(clustersWithoutRequest(app, side))
                         .map(cluster ->
                                 (!app.kind().equals("DaemonSet") || bound.get(cluster) == 0)
                                         && cluster.takes(app, app.finishes() ? app.replicas() : 1))
                         .as("whether each cluster takes a missing pod of %s", app.name())
-                        .containsOnly(false);
+                        .doesNotContain(true);
             } else if (app.rolls() && !app.isBroken()) {
                 app.assertRolledOut(side);
             }
         }
+    }
+
+    /** A member that has been given the missing pod retries it with Kubernetes' own backoff. */
+    private List<ControlPlane> clustersWithoutRequest(App app, OneClusterOracle.Side side) {
+        List<ControlPlane> clusters = new ArrayList<>(side.clusters());
+        oracle.placementOf(app).status().clusters().stream()
+                .filter(report -> report.pending() > 0)
+                .forEach(report -> clusters.remove(oracle.member(report.cluster().value())));
+        return clusters;
     }
 
     private static Stream<Pod> podsOf(App app, List<Pod> pods) {

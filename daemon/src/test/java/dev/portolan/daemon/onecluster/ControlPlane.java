@@ -99,9 +99,12 @@ spec: {drivers: [{name: ebs.csi.aws.com, nodeID: %1$s, allocatable: {count: 1}}]
         if (count == 0) {
             return true;
         }
-        if (app.nodeName()
-                .filter(node -> client.nodes().withName(node).get() == null)
-                .isPresent()) {
+        // An intended difference: a cordoned node has no capacity, even for a pod that names it.
+        if (app.nodeName().isPresent()
+                && app.nodeName()
+                        .map(name -> client.nodes().withName(name).get())
+                        .filter(node -> node.getSpec().getUnschedulable() == null)
+                        .isEmpty()) {
             return false;
         }
         var probe =

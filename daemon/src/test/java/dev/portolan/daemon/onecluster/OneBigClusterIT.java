@@ -8,8 +8,11 @@ import com.google.common.io.Resources;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.simulation.GitCommit;
 import dev.portolan.model.simulation.Seeds;
+import dev.portolan.model.simulation.TsvFile;
 
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +37,7 @@ import java.util.Map;
 /**
  * Tests that divided workloads behave as on one cluster that has all the nodes. Assertions are made
  * of both, unless they concern members. {@code -Dportolan.seeds=N} plays N histories of each kind.
+ * {@code -Dportolan.results=FILE} records them, and skips those that have passed.
  */
 @Tag("long")
 @Timeout(600)
@@ -43,9 +47,11 @@ class OneBigClusterIT {
 
     @TempDir private static Path directory;
     @AutoClose private static OneClusterOracle oracle;
+    private static String commit;
 
     @BeforeAll
     static void start() throws Exception {
+        commit = GitCommit.describe();
         oracle = new OneClusterOracle(directory);
         oracle.addPriorityClass("urgent");
         oracle.clusters()
@@ -114,6 +120,16 @@ class OneBigClusterIT {
     }
 
     @Test
+    void aStatefulSetOnFullMembersScalesDown() {
+        App db = App.statefulSet("db", 6).withGpus(1, "");
+        startWith(List.of(List.of(2), List.of(2), List.of(2)), db);
+
+        rollOut(db.withReplicas(3));
+
+        oracle.check(side -> assertThat(side.pods().fewestReady("db")).isEqualTo(3));
+    }
+
+    @Test
     void aHighPriorityPreemptsWhenAllGpusAreBusy() {
         startWith(
                 List.of(List.of(0), List.of(0), List.of(2, 2)),
@@ -135,6 +151,7 @@ class OneBigClusterIT {
         rollOut(web.withImage("app:2"));
 
         oracle.check(side -> assertThat(side.pods().fewestReady("web")).isEqualTo(2));
+        assertThat(oracle.decisions(web)).as("one move, and the return").isLessThan(4);
     }
 
     @Test
@@ -340,7 +357,7 @@ class OneBigClusterIT {
                 App.of("Deployment", "web", 1)
                         .withFields(
                                 "resourceClaims: [{name: gpu, resourceClaimTemplateName:"
-                                    + " mistyped}],",
+                                        + " mistyped}],",
                                 "");
         oracle.apply(web.manifest());
         oracle.eventually(_ ->
@@ -404,18 +421,39 @@ class OneBigClusterIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void noPodOfRandomWorkloadsWaitsWhileANodeCouldTakeIt(long seed) {
-        new CapacityHistory(oracle, seed).play();
+    void noPodOfRandomWorkloadsWaitsWhileANodeCouldTakeIt(long seed) throws IOException {
+        play("capacity", seed, new CapacityHistory(oracle, seed)::play);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void randomUpdatesEndAndKeepEnoughPodsReady(long seed) {
-        new UpdateHistory(oracle, seed).play();
+    void randomUpdatesEndAndKeepEnoughPodsReady(long seed) throws IOException {
+        play("update", seed, new UpdateHistory(oracle, seed)::play);
     }
 
     static Seeds seeds() {
         return Seeds.of(10, Duration.ZERO);
+    }
+
+    private static void play(String kind, long seed, Runnable history) throws IOException {
+        var results =
+                new TsvFile(
+                        Path.of("..")
+                                .resolve(
+                                        System.getProperty(
+                                                "portolan.results", directory + "/results.tsv")),
+                        "history\tseed\toutcome\tcommit");
+        List<String> passed = List.of(kind, Long.toString(seed), "ok");
+        Assumptions.assumeFalse(
+                results.rows().stream().anyMatch(row -> row.subList(0, 3).equals(passed)),
+                "it has passed before");
+        String outcome = "BROKEN";
+        try {
+            history.run();
+            outcome = "ok";
+        } finally {
+            results.append(List.of(kind, seed, outcome, commit));
+        }
     }
 
     private static void startWith(List<List<Integer>> gpus, App app) {

@@ -98,17 +98,21 @@ record RollingUpdateRule(
         long spare =
                 (long) replicasIn(member) + whole.maxUnavailable() - shareOf(member) - unplaced();
         boolean isPreceded = false;
+        boolean mayRise = true;
         for (var entry : Maps.filterKeys(progress, name -> !name.equals(member)).entrySet()) {
             ClusterName name = entry.getKey();
             UpdateProgress other = entry.getValue();
             unclaimed -= other.allowance();
+            mayRise &= !other.hasUnseenLimits();
             spare +=
                     Math.clamp((long) replicasIn(name) - other.allowance(), 0, other.available())
                             - shareOf(name);
             isPreceded |= other.isDue() && firstOrdinalIn(name) > firstOrdinalIn(member);
         }
         // Broken pods may be what the others wait for, so they go first.
-        return Math.min(unclaimed, Math.max(own.broken(), isPreceded ? 0 : spare));
+        int repairs = Math.min(own.broken(), replicasIn(member) - own.available());
+        long left = Math.min(unclaimed, Math.max(repairs, isPreceded ? 0 : spare));
+        return mayRise ? left : Math.min(left, own.allowance());
     }
 
     /** Replicas without a member are unavailable, like pending pods on one cluster. */

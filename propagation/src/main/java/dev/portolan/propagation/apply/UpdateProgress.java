@@ -11,6 +11,7 @@ import java.util.Optional;
  *     nothing
  * @param lacksRoom whether a pod is unschedulable or refused
  * @param isDue whether a StatefulSet has pods to replace before those with lower ordinals
+ * @param hasUnseenLimits whether the member's controller may still act on an earlier allowance
  * @param autoscaled the replicas, if an autoscaler in the member sets them
  */
 public record UpdateProgress(
@@ -19,4 +20,5 @@ public record UpdateProgress(
         int broken,
         boolean lacksRoom,
         boolean isDue,
+        boolean hasUnseenLimits,
         Optional<Integer> autoscaled) {}

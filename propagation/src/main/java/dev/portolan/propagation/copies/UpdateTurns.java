@@ -171,7 +171,7 @@ final class UpdateTurns {
             WorkloadReport report = view.workloads().get(key);
             Document copy = view.managedObjects().get(key);
             if (report == null || copy == null) {
-                return new UpdateProgress(0, 0, 0, false, false, Optional.empty());
+                return new UpdateProgress(0, 0, 0, false, false, false, Optional.empty());
             }
             boolean isUpdating = RollingUpdate.mayHaveOldPods(key.type(), copy);
             int refused =
@@ -193,8 +193,11 @@ final class UpdateTurns {
                             : Math.min(report.available(), report.confirmedReady()),
                     Math.max(granted, isUpdating ? RollingUpdate.allowanceOf(key.type(), copy) : 0),
                     report.unreadyOld() + refused,
-                    report.unschedulable().isPresent() || report.refused().isPresent(),
+                    report.lacksRoom(),
                     isDue,
+                    !report.generationObserved()
+                            && !UpdateLimits.recordedOn(copy).isEmpty()
+                            && RollingUpdate.hasOldPods(key.type(), copy),
                     view.autoscaledReplicas(key));
         }
 

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A StatefulSet's pod that is neither ready nor up to date. Under {@code OrderedReady}, Kubernetes
- * waits for it to become ready before it replaces any pod, even this one (see "Forced rollback" in
- * its documentation of StatefulSets).
+ * A pod that holds up its StatefulSet, usually because it is neither ready nor up to date. Under
+ * {@code OrderedReady}, Kubernetes waits for it to become ready before it replaces any pod, even
+ * this one (see "Forced rollback" in its documentation of StatefulSets).
  *
  * @param isAbandoned whether the StatefulSet has never completed an update to the pod's revision.
  *     False under a partition, where no update completes
@@ -38,6 +38,25 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
                 .toList();
     }
 
+    /**
+     * Returns the pod that must go before a renumbered copy has room for its next one. Under {@code
+     * OrderedReady}, Kubernetes keeps the pods outside the range until all within it are ready.
+     */
+    static Optional<BlockingPod> findSurplus(Document copy, List<Document> pods) {
+        int replicas = copy.at("spec", "replicas").asInt(1);
+        int start = StatefulSetOrdinals.start(copy);
+        if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
+                || pods.stream().anyMatch(ObjectFields::isTerminating)
+                || PodIndex.serving(pods).count() < replicas) {
+            return Optional.empty();
+        }
+        return pods.stream()
+                .filter(pod ->
+                        ordinalOf(pod).filter(n -> n < start || n - start >= replicas).isPresent())
+                .max(Comparator.comparing(pod -> ordinalOf(pod).orElseThrow()))
+                .map(pod -> new BlockingPod(pod.name(), pod.uid(), false));
+    }
+
     private static boolean blocks(Document pod, Document copy) {
         return !ObjectFields.isReady(pod)
                 && !ObjectFields.isTerminating(pod)
@@ -49,8 +68,12 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
     /** The pods below the partition keep their revision. */
     private static boolean isToBeUpdated(Document pod, Document copy) {
         int first = StatefulSetOrdinals.start(copy) + StatefulSetOrdinals.partition(copy);
-        String ordinal = pod.name().substring(pod.name().lastIndexOf('-') + 1);
-        return Optional.ofNullable(Ints.tryParse(ordinal)).filter(n -> n >= first).isPresent();
+        return ordinalOf(pod).filter(n -> n >= first).isPresent();
+    }
+
+    private static Optional<Integer> ordinalOf(Document pod) {
+        return Optional.ofNullable(
+                Ints.tryParse(pod.name().substring(pod.name().lastIndexOf('-') + 1)));
     }
 
     private static String revision(Document pod) {

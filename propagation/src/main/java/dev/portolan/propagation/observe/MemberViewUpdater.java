@@ -288,6 +288,9 @@ final class MemberViewUpdater {
         }
         if (copy.isPresent()) {
             report = withPodFindings(report, key, copy.get(), owned);
+            if (report.lacksRoom() && report.generationObserved()) {
+                report = report.withSurplus(BlockingPod.findSurplus(copy.get(), owned));
+            }
         }
         workloads = workloads.with(key, report);
     }
@@ -367,10 +370,11 @@ final class MemberViewUpdater {
     }
 
     /** A status still counts a pod for a moment after a scale-down has stopped it. */
-    private static int servingLimit(ResourceKey key, List<Document> owned) {
-        return DesiredObject.SCALABLE_TYPES.contains(key.type()) && !owned.isEmpty()
-                ? (int) PodIndex.serving(owned).count()
-                : Integer.MAX_VALUE;
+    private int servingLimit(ResourceKey key, List<Document> owned) {
+        if (!DesiredObject.SCALABLE_TYPES.contains(key.type()) || owned.isEmpty()) {
+            return Integer.MAX_VALUE;
+        }
+        return pods.countStaying(key, input.snapshot());
     }
 
     private void updateService(ServiceRef service) {

@@ -3,7 +3,9 @@ package dev.portolan.propagation.observe;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 
@@ -160,8 +162,29 @@ final class PodIndex {
 
     /** Returns the pods that are ready and not being deleted. */
     static Stream<Document> serving(List<Document> pods) {
-        return pods.stream()
-                .filter(pod -> ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod));
+        return pods.stream().filter(PodIndex::isServing);
+    }
+
+    /** Counts a workload's serving pods, without those that their controller is about to delete. */
+    int countStaying(ResourceKey rootOwner, MemberSnapshot snapshot) {
+        Multiset<ResourceKey> controllers = HashMultiset.create();
+        ownedBy(rootOwner).stream()
+                .map(pods::get)
+                .filter(owned -> isServing(owned.pod()))
+                .forEach(owned -> controllers.add(owned.owners().getFirst()));
+        return controllers.entrySet().stream()
+                .mapToInt(entry ->
+                        Math.min(
+                                entry.getCount(),
+                                snapshot.find(entry.getElement())
+                                        .orElseGet(Document::empty)
+                                        .at("spec", "replicas")
+                                        .asInt(entry.getCount())))
+                .sum();
+    }
+
+    private static boolean isServing(Document pod) {
+        return ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod);
     }
 
     List<OwnedPod> on(String node) {

@@ -38,6 +38,7 @@ import java.util.Optional;
  *     empty
  * @param containers the trouble in the pods of a staged workload; only its failure for any other
  * @param unreadyOld the pods of earlier templates that are not ready, during a rolling update
+ * @param surplus see {@link BlockingPod#findSurplus}
  */
 @RecordBuilder
 public record WorkloadReport(
@@ -57,7 +58,8 @@ public record WorkloadReport(
         boolean runsPods,
         String interpreterError,
         ContainerTrouble containers,
-        int unreadyOld)
+        int unreadyOld,
+        Optional<BlockingPod> surplus)
         implements WorkloadReportBuilder.With {
     /**
      * A refusal to create pods, for example by a quota.
@@ -121,7 +123,8 @@ public record WorkloadReport(
                 true,
                 "",
                 ContainerTrouble.NONE,
-                0);
+                0,
+                Optional.empty());
     }
 
     static WorkloadReport of(
@@ -152,7 +155,8 @@ public record WorkloadReport(
                 DesiredObject.isWorkload(key.type()),
                 "",
                 ContainerTrouble.NONE,
-                0);
+                0,
+                Optional.empty());
     }
 
     /**
@@ -197,6 +201,11 @@ public record WorkloadReport(
                 .confirmedReady(Math.min(ready, readyLimit))
                 .containers(trouble)
                 .build();
+    }
+
+    /** Returns true if a pod is unschedulable or refused. */
+    public boolean lacksRoom() {
+        return unschedulable.isPresent() || refused.isPresent();
     }
 
     private record Counts(int desired, int replicas, int ready, int updated, int available) {

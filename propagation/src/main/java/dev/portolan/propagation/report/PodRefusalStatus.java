@@ -143,10 +143,13 @@ record PodRefusalStatus(
     private PodRefusal waiting(
             Optional<PodRefusal> stored, int accepted, WorkloadReport.UnschedulablePods pods) {
         Pod pod = pod();
-        if (pods.isNominated() || expectsRoom(pod)) {
+        // A nomination can outlast its victims by minutes.
+        boolean hasVictims =
+                view.inventory().map(inventory -> !inventory.releases().isEmpty()).orElse(true);
+        if ((pods.isNominated() && hasVictims) || expectsRoom(pod)) {
             return ongoing(stored, accepted, pods.message(), MAX_WAIT);
         }
-        boolean isFull = pod.nodesWithRoom(nodes()) == 0;
+        boolean isFull = !pods.isNominated() && pod.nodesWithRoom(nodes()) == 0;
         if (desired.hasSingleWriter()
                 || pod.mounts("persistentVolumeClaim")
                 || (pod.mounts("ephemeral") && !isFull)) {

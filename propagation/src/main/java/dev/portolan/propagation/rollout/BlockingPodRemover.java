@@ -8,12 +8,16 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.apply.RemovalGate;
 import dev.portolan.propagation.desired.FederationSnapshot;
+import dev.portolan.propagation.observe.BlockingPod;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
@@ -24,13 +28,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Deletes the pods that {@link ForcedRollback} chooses for one StatefulSet in one member. */
+/**
+ * Deletes the pods that hold up one StatefulSet in one member: those that {@link ForcedRollback}
+ * chooses, and those whose room a renumbered copy needs.
+ */
 public final class BlockingPodRemover implements Reconciler<CopyKey> {
 
     private static final String CAUSE =
             "it runs a withdrawn version, is not ready, and blocks the StatefulSet's update";
+
+    private static final String SURPLUS_CAUSE =
+            "its ordinal has left the member, and the pod that replaces it finds no room";
 
     private final LeaderContext leader;
     private final Term term;
@@ -80,40 +91,95 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
                         .orElse(List.of());
         boolean allDeleted = true;
         for (ForcedRollback.Deletion deletion : deletions) {
-            String uid = snapshot.desired(key.object()).orElseThrow().uid();
-            allDeleted &= delete(key, deletion, TemplateRef.of(key.object(), uid));
+            if (delete(
+                    key,
+                    deletion.pod(),
+                    causeOf(RemovalCause.Reason.RolledBack, key, snapshot),
+                    CAUSE,
+                    deletion.pod()::stillBlocks)) {
+                planner.onDeleted(key.member(), deletion);
+            } else {
+                allDeleted = false;
+            }
+        }
+        Optional<BlockingPod> surplus =
+                reportOf(key.member(), key.object()).flatMap(WorkloadReport::surplus);
+        if (surplus.isPresent() && view.health().acceptsWrites() && mayMakeRoom(key, snapshot)) {
+            allDeleted &=
+                    delete(
+                            key,
+                            surplus.get(),
+                            causeOf(RemovalCause.Reason.Scaled, key, snapshot),
+                            SURPLUS_CAUSE,
+                            live -> live.uid().equals(surplus.get().uid()));
         }
         if (!allDeleted) {
             return ReconcileResult.RETRY;
         }
         WorkloadReport report = view.workloads().get(key.object());
-        return report == null || report.containers().blocking().isEmpty()
+        return report == null || (report.containers().blocking().isEmpty() && surplus.isEmpty())
                 ? ReconcileResult.DONE
                 : ReconcileResult.after(Duration.ofSeconds(1));
     }
 
-    private boolean delete(CopyKey copy, ForcedRollback.Deletion deletion, TemplateRef template) {
-        String pod = "pod " + deletion.pod().name() + " in " + copy.member();
+    /**
+     * As in a rolling update, only one pod of the whole may be missing, so the members take turns.
+     */
+    private boolean mayMakeRoom(CopyKey key, FederationSnapshot snapshot) {
+        DesiredObject desired = snapshot.desired(key.object()).orElse(null);
+        if (desired == null
+                || !desired.updatesAsAWhole()
+                || desired.hasSingleWriter()
+                || snapshot.controls().suspendedMembers().contains(key.member())
+                || snapshot.controls().isRevoked(key.object(), key.member())) {
+            return false;
+        }
+        long missing = desired.shares().values().stream().mapToLong(Integer::longValue).sum();
+        for (ClusterName member : leader.views().holdersOf(key.object())) {
+            Optional<WorkloadReport> report = reportOf(member, key.object());
+            if (member.compareTo(key.member()) < 0
+                    && report.flatMap(WorkloadReport::surplus).isPresent()) {
+                return false;
+            }
+            missing -= report.map(WorkloadReport::confirmedReady).orElse(0);
+        }
+        return missing <= 0;
+    }
+
+    private Optional<WorkloadReport> reportOf(ClusterName member, ResourceKey key) {
+        return Optional.of(leader.views().view(member))
+                .filter(MemberView::isReady)
+                .map(view -> view.workloads().get(key));
+    }
+
+    private static RemovalCause causeOf(
+            RemovalCause.Reason reason, CopyKey key, FederationSnapshot snapshot) {
+        return reason.of(
+                TemplateRef.of(key.object(), snapshot.desired(key.object()).orElseThrow().uid()));
+    }
+
+    private boolean delete(
+            CopyKey copy,
+            BlockingPod blocking,
+            RemovalCause cause,
+            String why,
+            Predicate<Document> stillBlocks) {
+        String pod = "pod " + blocking.name() + " in " + copy.member();
         try {
-            send(copy, deletion, template);
-            planner.onDeleted(copy.member(), deletion);
+            new RemovalGate(connections.apply(copy.member()), term, writes)
+                    .delete(
+                            new ResourceKey(
+                                    ResourceType.PODS, copy.object().namespace(), blocking.name()),
+                            cause,
+                            live ->
+                                    Optional.of("has been replaced or is ready")
+                                            .filter(_ -> !stillBlocks.test(live)));
         } catch (MemberException e) {
             leader.warn(
                     copy, "BlockingPodNotDeleted", "cannot delete " + pod + ": " + e.getMessage());
             return false;
         }
-
-        leader.warn(copy, "BlockingPodDeleted", "deleted " + pod + ", because " + CAUSE);
+        leader.warn(copy, "BlockingPodDeleted", "deleted " + pod + ", because " + why);
         return true;
-    }
-
-    private void send(CopyKey copy, ForcedRollback.Deletion deletion, TemplateRef template) {
-        MemberConnection.WriteGuard guard =
-                live ->
-                        deletion.pod().stillBlocks(live)
-                                ? Optional.empty()
-                                : Optional.of("has been replaced or is ready");
-        new RemovalGate(connections.apply(copy.member()), term, writes)
-                .delete(deletion.podKey(), RemovalCause.Reason.RolledBack.of(template), guard);
     }
 }

@@ -9,7 +9,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.MemberProgress;
 import dev.portolan.model.rollout.Rollout;
 import dev.portolan.propagation.apply.CopyKey;
@@ -34,11 +33,7 @@ final class ForcedRollback {
     /**
      * @param updateRevision the revision at which the StatefulSet is to recreate the pod
      */
-    record Deletion(ResourceKey workload, String updateRevision, BlockingPod pod) {
-        ResourceKey podKey() {
-            return new ResourceKey(ResourceType.PODS, workload.namespace(), pod.name());
-        }
-    }
+    record Deletion(ResourceKey workload, String updateRevision, BlockingPod pod) {}
 
     private record Done(String updateRevision, String pod) {}
 

@@ -34,7 +34,10 @@ class RollingUpdateRuleTest {
                     or only surges                  | 2     | 1           | 1     | fine   | 2               | 1         | maxUnavailable=0(1)
                     the rest of the allowance       | 2     | 3           | 0     | fine   | 2               | 2         | maxUnavailable=1(3)
                     an unready pod counts           | 2     | 1           | 0     | fine   | 1               | 0         | paused=true()
+                    so does an unplaced replica     | 2     | 1           | 0     | short  | 2               | 0         | paused=true()
                     but not against a repair        | 2     | 1           | 0     | broken | 1               | 0         | ''
+                    a surplus pod needs no repair   | 2     | 1           | 0     | extra  | 1               | 0         | paused=true()
+                    beta has yet to see its pause   | 2     | 1           | 0     | early  | 2               | 0         | paused=true()
                     rounding up happens only once   | 2     | 10%         | 0     | fine   | 2               | 1         | paused=true()
                     a full member borrows           | 2     | 25%         | 25%   | full   | 2               | 0         | maxUnavailable=1(25%)
                     one after the other             | 2     | 25%         | 25%   | full   | 2               | 1         | paused=true()
@@ -61,7 +64,7 @@ class RollingUpdateRuleTest {
         var desired =
                 new DesiredObject(
                         StoredObject.derived(key, new Revision(1), manifest),
-                        2 * share,
+                        2 * share + (alpha.equals("short") ? 1 : 0),
                         Map.of(ALPHA, share, BETA, share));
         int broken = alpha.equals("broken") ? 1 : 0;
         var progress =
@@ -70,13 +73,20 @@ class RollingUpdateRuleTest {
                                 new UpdateProgress(
                                         share - broken,
                                         0,
-                                        broken,
+                                        alpha.equals("extra") ? 1 : broken,
                                         alpha.equals("full"),
+                                        false,
                                         false,
                                         Optional.empty()),
                         BETA,
                                 new UpdateProgress(
-                                        available, allowance, 0, false, false, Optional.empty()));
+                                        available,
+                                        allowance,
+                                        0,
+                                        false,
+                                        false,
+                                        alpha.equals("early"),
+                                        Optional.empty()));
 
         Document limited =
                 new RollingUpdateRule(desired, ALPHA, Map.of(), progress).limit(manifest, manifest);

@@ -49,4 +49,33 @@ class PodIndexTest {
         assertThat(new PodIndex().update(snapshot, Set.of(podKey)).rootOwners())
                 .containsExactly(goose);
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, 1", "1, false, 0", "0, true, 0"})
+    void aReadyPodStaysOnlyWhileItsControllerWantsIt(int replicas, boolean lives, int staying) {
+        var owner = new ResourceKey(ResourceType.REPLICA_SETS, Namespace.of("shop"), "web");
+        var podKey = new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "web-x");
+        Document pod =
+                json(
+"""
+{'metadata': {%s 'ownerReferences': [{'apiVersion': 'apps/v1', 'kind': 'ReplicaSet', 'name': 'web', 'controller': true}]},
+ 'status': {'conditions': [{'type': 'Ready', 'status': 'True'}]}}
+"""
+                                .formatted(
+                                        lives
+                                                ? ""
+                                                : "'deletionTimestamp': '2027-01-01T00:00:00Z',"));
+        var snapshot =
+                new MemberSnapshot(
+                        Map.of(
+                                owner.type(),
+                                Map.of(owner, json("{'spec': {'replicas': " + replicas + "}}")),
+                                ResourceType.PODS,
+                                Map.of(podKey, pod)),
+                        true);
+        var index = new PodIndex();
+        var _ = index.update(snapshot, Set.of(podKey));
+
+        assertThat(index.countStaying(owner, snapshot)).isEqualTo(staying);
+    }
 }

@@ -53,7 +53,8 @@ public final class TestMemberViews {
                         true,
                         "",
                         ContainerTrouble.NONE,
-                        0);
+                        0,
+                        Optional.empty());
         return observed(member, Map.of(workload, report), Map.of());
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 
@@ -92,6 +93,25 @@ final class MemberSummaryTest {
                 .containsOnlyKeys("lon");
         assertThat(harness.apply(deployment("web", 2, "1", "")).replicasByCluster(WEB))
                 .containsKey("fra");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'pending': 1",
+                "'refusal': {'since': '2026-01-01T00:00:00Z', 'stalled': true}"
+            })
+    void aPendingPodThatCannotMoveHoldsNoRoom(String report) {
+        harness.with(member("fra", 1)).apply(job("stuck", 1)).apply(job("next", 1));
+        assertThat(harness.replicasByCluster("next-job")).isEmpty();
+
+        harness.apply(
+                with(
+                        harness.stored("Placement", "stuck-job").orElseThrow().content(),
+                        "/status",
+                        "{'clusters': [{'cluster': 'fra', " + report + "}]}"));
+
+        assertThat(harness.replicasByCluster("next-job")).isNotEmpty();
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.portolan.chaos.fuzz;
+package dev.portolan.model.simulation;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
