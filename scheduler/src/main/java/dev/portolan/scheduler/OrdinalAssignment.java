@@ -8,10 +8,12 @@ import dev.portolan.model.placement.OrdinalRange;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.VolumeLocation;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.workload.MemberDemand;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Gives each member of a divided StatefulSet its own range of ordinals. Pods without claims of
@@ -38,6 +41,9 @@ final class OrdinalAssignment {
                     + " the ends of its range";
     private static final String PARTITIONED =
             "pods below the partition stay in their members where possible, to keep their version";
+
+    private static final String FULL =
+            "pods keep their ordinals, because a member has no room to renumber them";
 
     private final ClusterRanking ranking;
     private final PlacementRequest request;
@@ -94,6 +100,15 @@ final class OrdinalAssignment {
                 return numbered(kept.allocation(), kept.ranges(), PARTITIONED);
             }
         }
+        if (!hasClaims && allowsAnyShares() && renumbersFullMember(split)) {
+            var kept = OrdinalDivision.best(ranking, preferred, unpinned, running, running);
+            ReplicaAllocation result = kept.allocation();
+            if (result.unplaced() <= preferred.unplaced()
+                    && Arrays.stream(result.chosen())
+                            .allMatch(c -> result.share(c) <= ranking.maxReplicas(c))) {
+                return numbered(result, kept.ranges(), FULL);
+            }
+        }
         if (!hasClaims || reserved.isEmpty()) {
             return numbered(preferred, split, "");
         }
@@ -135,6 +150,37 @@ final class OrdinalAssignment {
                     OrdinalRange next = split.getOrDefault(own.getKey(), OrdinalRange.of(0, 0));
                     return pods.intersect(next).size() < pods.size();
                 });
+    }
+
+    private boolean allowsAnyShares() {
+        PlacementPolicy.Spec policy = request.policy().spec();
+        ReplicaRule rule = policy.replicas();
+        return Stream.of(
+                                policy.clusterGroups(),
+                                policy.spread(),
+                                rule.weights(),
+                                rule.limits(),
+                                request.failedMembers())
+                        .allMatch(Collection::isEmpty)
+                && rule.minClusters() == 0
+                && rule.maxClusters() == 0;
+    }
+
+    /** Kubernetes starts the pods of a new range before it stops those of the old one. */
+    private boolean renumbersFullMember(Map<ClusterName, OrdinalRange> split) {
+        SchedulingContext context = ranking.context();
+        return !overlap(running.values())
+                && split.entrySet().stream()
+                        .anyMatch(entry -> {
+                            OrdinalRange next = entry.getValue();
+                            OrdinalRange own = running.getOrDefault(entry.getKey(), next);
+                            return !own.nestsWith(next)
+                                    && own.size() + next.size() - own.intersect(next).size()
+                                            > context.fit()
+                                                    .maxPods(
+                                                            context.fleet()
+                                                                    .indexOf(entry.getKey()));
+                        });
     }
 
     /** Returns the ranges from before Duplicate, of the members that still have volumes. */

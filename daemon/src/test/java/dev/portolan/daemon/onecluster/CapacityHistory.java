@@ -262,7 +262,10 @@ final class CapacityHistory {
     private List<ControlPlane> clustersWithoutRequest(App app, OneClusterOracle.Side side) {
         List<ControlPlane> clusters = new ArrayList<>(side.clusters());
         oracle.placementOf(app).status().clusters().stream()
-                .filter(report -> report.pending() > 0)
+                .filter(report ->
+                        report.pending() > 0
+                                || (report.notApplied().isPresent()
+                                        && report.refusal().isPresent()))
                 .forEach(report -> clusters.remove(oracle.member(report.cluster().value())));
         return clusters;
     }

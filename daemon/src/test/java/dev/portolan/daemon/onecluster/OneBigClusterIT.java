@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -119,10 +120,19 @@ class OneBigClusterIT {
         oracle.check(side -> assertThat(side.pods().fewestReady("web")).isEqualTo(3));
     }
 
-    @Test
-    void aStatefulSetOnFullMembersScalesDown() {
-        App db = App.statefulSet("db", 6).withGpus(1, "");
-        startWith(List.of(List.of(2), List.of(2), List.of(2)), db);
+    /** The summary cannot tell that a disk admits only one pod on each node. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStatefulSetOnFullMembersScalesDown(boolean isForeseen) {
+        App db =
+                isForeseen
+                        ? App.statefulSet("db", 6).withGpus(1, "")
+                        : App.statefulSet("db", 6)
+                                .withFields(
+                                        "volumes: [{name: disk, awsElasticBlockStore: {volumeID:"
+                                                + " vol-1}}],",
+                                        "");
+        startWith(Collections.nCopies(3, List.of(1, 1)), db);
 
         rollOut(db.withReplicas(3));
 
@@ -282,6 +292,15 @@ class OneBigClusterIT {
         oracle.finish("backup");
         oracle.eventually(_ -> assertThat(suspensions("alpha")).containsExactly(false));
         oracle.eventually(_ -> assertThat(suspensions("gamma")).isEmpty());
+    }
+
+    @Test
+    void aBarePodMovesIfItIsRefused() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha", "beta");
+        oracle.member("alpha").labelNamespace("admission: webhook");
+        oracle.apply(App.of("Pod", "debug", 1).withFields("hostPID: true,", "").manifest());
+        oracle.eventually(side -> assertThat(side.pods().ready("debug")).isOne());
     }
 
     @Test

@@ -11,6 +11,8 @@ public record CopyProblem(Reason reason, String message) {
         AlreadyExists,
         /** The member's validation has refused the manifest. */
         Invalid,
+        /** The member has answered the write with another error, as of admission. */
+        Refused,
         /** The write has failed for any other reason. */
         WriteFailed
     }

@@ -72,7 +72,8 @@ public record ManifestApplier(
             case INVALID -> CopyProblem.Reason.Invalid;
             case NOT_OWNED -> CopyProblem.Reason.AlreadyExists;
             case PAUSED -> CopyProblem.Reason.Waiting;
-            case UNREACHABLE, REFUSED, FENCED -> CopyProblem.Reason.WriteFailed;
+            case REFUSED -> CopyProblem.Reason.Refused;
+            case UNREACHABLE, FENCED -> CopyProblem.Reason.WriteFailed;
         };
     }
 

@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -75,6 +76,7 @@ record PodRefusalStatus(
         Optional<WorkloadReport> report = Optional.ofNullable(view.workloads().get(desired.key()));
         try {
             return report.flatMap(WorkloadReport::refused)
+                    .or(this::ofBarePod)
                     .filter(WorkloadReport.Refused::movable)
                     .map(refused ->
                             ongoing(
@@ -94,6 +96,18 @@ record PodRefusalStatus(
         } catch (OverrideFailure | DocumentException _) {
             return stored; // Propagation reports a template that cannot be read.
         }
+    }
+
+    /** Portolan creates a bare Pod itself, so it is the one that admission answers. */
+    private Optional<WorkloadReport.Refused> ofBarePod() {
+        return Optional.of(desired.key())
+                .filter(key ->
+                        key.type().equals(ResourceType.PODS) && !view.workloads().containsKey(key))
+                .map(view.problems()::get)
+                .filter(problem ->
+                        problem.reason() == CopyProblem.Reason.Refused
+                                || problem.reason() == CopyProblem.Reason.Invalid)
+                .map(problem -> new WorkloadReport.Refused(0, true, problem.message()));
     }
 
     private Optional<PodRefusal> ofUnschedulable(

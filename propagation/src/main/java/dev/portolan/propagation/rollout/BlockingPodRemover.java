@@ -24,8 +24,11 @@ import dev.portolan.propagation.observe.ViewChange;
 import dev.portolan.propagation.observe.WorkloadReport;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,6 +46,12 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
     private static final String SURPLUS_CAUSE =
             "its ordinal has left the member, and the pod that replaces it finds no room";
 
+    /** The time in which the member's scheduler can use the room that an earlier pod has left. */
+    private static final Duration SURPLUS_GRACE = Duration.ofSeconds(10);
+
+    private record Sighting(BlockingPod pod, Instant since) {}
+
+    private final Map<CopyKey, Sighting> surplusPods = new ConcurrentHashMap<>();
     private final LeaderContext leader;
     private final Term term;
     private final Function<ClusterName, MemberConnection> connections;
@@ -104,14 +113,16 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
         }
         Optional<BlockingPod> surplus =
                 reportOf(key.member(), key.object()).flatMap(WorkloadReport::surplus);
-        if (surplus.isPresent() && view.health().acceptsWrites() && mayMakeRoom(key, snapshot)) {
+        if (hasLasted(key, surplus)
+                && view.health().acceptsWrites()
+                && mayMakeRoom(key, snapshot)) {
             allDeleted &=
                     delete(
                             key,
-                            surplus.get(),
+                            surplus.orElseThrow(),
                             causeOf(RemovalCause.Reason.Scaled, key, snapshot),
                             SURPLUS_CAUSE,
-                            live -> live.uid().equals(surplus.get().uid()));
+                            live -> live.uid().equals(surplus.orElseThrow().uid()));
         }
         if (!allDeleted) {
             return ReconcileResult.RETRY;
@@ -120,6 +131,20 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
         return report == null || (report.containers().blocking().isEmpty() && surplus.isEmpty())
                 ? ReconcileResult.DONE
                 : ReconcileResult.after(Duration.ofSeconds(1));
+    }
+
+    private boolean hasLasted(CopyKey key, Optional<BlockingPod> surplus) {
+        Instant now = leader.clock().instant();
+        Sighting sighting =
+                surplusPods.compute(
+                        key,
+                        (_, last) ->
+                                surplus.map(pod ->
+                                                last != null && last.pod().equals(pod)
+                                                        ? last
+                                                        : new Sighting(pod, now))
+                                        .orElse(null));
+        return sighting != null && !now.isBefore(sighting.since().plus(SURPLUS_GRACE));
     }
 
     /**

@@ -164,7 +164,7 @@ public final class ModelMember {
         put(
                 type,
                 json(
-                        "{'metadata': {'namespace': '%s', 'name': '%s', 'ownerReferences': [{'apiVersion': 'apps/v1', 'kind': '%s', 'name': '%s', 'controller': true}]}, 'spec': %s}"
+                        "{'metadata': {'namespace': '%s', 'name': '%s', 'ownerReferences': [{'apiVersion': 'apps/v1', 'kind': '%s', 'name': '%s', 'controller': true}]}, 'spec': %s, 'status': {'conditions': [{'type': 'Ready', 'status': 'True'}]}}"
                                 .formatted(
                                         workload.namespace(),
                                         objectName,

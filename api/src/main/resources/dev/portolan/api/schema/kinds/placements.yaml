@@ -121,7 +121,7 @@ spec:
                       message: {type: string, description: The reason why the workload is not applied or not ready.}
                       pending: {type: integer, format: int32, description: The number of pods that are unschedulable or refused.}
                       idle: {type: integer, format: int32, minimum: 0, description: "The assigned replicas of a Job that need no pod, because it is suspended or nearly done."}
-                      notApplied: {type: string, enum: [Waiting, OverrideFailed, AlreadyExists, Invalid, WriteFailed], description: The reason why the object or a dependency is not applied. The message has the details.}
+                      notApplied: {type: string, enum: [Waiting, OverrideFailed, AlreadyExists, Invalid, Refused, WriteFailed], description: The reason why the object or a dependency is not applied. The message has the details.}
                       refusal:
                         type: object
                         description: Present if the cluster does not create pods or finds no node for them, or has done so.

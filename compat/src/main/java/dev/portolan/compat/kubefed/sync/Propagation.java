@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.CopyProblem;
@@ -124,7 +125,7 @@ record Propagation(String reason, String message, Map<String, String> clusters) 
             case Waiting -> "";
             case AlreadyExists -> "AlreadyExists";
             case OverrideFailed -> "ApplyOverridesFailed";
-            case Invalid, WriteFailed ->
+            case Invalid, Refused, WriteFailed ->
                     report.applied().isPresent() ? "UpdateFailed" : "CreationFailed";
         };
     }
