@@ -98,7 +98,8 @@ public final class Scheduler implements PlacementDecider {
 
     private static boolean isRefused(Placement current) {
         return current.status().clusters().stream()
-                .anyMatch(report -> report.refusal().isPresent());
+                .flatMap(report -> report.refusal().stream())
+                .anyMatch(refusal -> refusal.retryAt().isEmpty());
     }
 
     private static boolean isBeingPreempted(Placement current) {

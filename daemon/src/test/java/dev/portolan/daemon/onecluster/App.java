@@ -3,7 +3,6 @@ package dev.portolan.daemon.onecluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
-import java.util.Optional;
 
 /**
  * One version of a workload. The limits are as a manifest has them.
@@ -121,12 +120,6 @@ record App(
         return isDeployment() || kind.equals("StatefulSet");
     }
 
-    Optional<String> nodeName() {
-        return RandomApps.NODES.stream()
-                .filter(node -> podFields.contains("nodeName: " + node))
-                .findFirst();
-    }
-
     boolean isBroken() {
         return image.startsWith(StandInKubelet.BROKEN);
     }
@@ -183,7 +176,13 @@ record App(
     /** Returns one more pod, which no controller adopts, and which preempts nothing. */
     String probe(int number) {
         // A member gets a claim template only with a workload.
-        return pod(PROBE + number, "").replace("TemplateName: large", "TemplateName: " + PROBE);
+        return pod(PROBE + number, "")
+                .replace("TemplateName: large", "TemplateName: " + PROBE)
+                // The scheduler checks for room in place of the kubelet.
+                .replaceAll(
+                        "nodeName: (\\S+),",
+                        "nodeSelector: {kubernetes.io/hostname: $1}, tolerations: [{key:"
+                            + " special}],");
     }
 
     private String pod(String podName, String priority) {

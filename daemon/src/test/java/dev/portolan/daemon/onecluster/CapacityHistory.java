@@ -131,8 +131,10 @@ final class CapacityHistory {
                 .filter(app -> app.kind().equals("Pod") && pods.ready(app.name()) > 0)
                 .forEach(app -> spent.add(app.name()));
         if (!apps.isEmpty()) {
-            disturb(floors);
+            Multiset<String> lost = HashMultiset.create();
+            disturb(floors, lost);
             update(floors);
+            floors.replaceAll((name, floor) -> floor - lost.count(name));
         }
         apply(arrivals.next());
         apply(arrivals.next());
@@ -153,19 +155,19 @@ final class CapacityHistory {
                         .isGreaterThanOrEqualTo(floor));
     }
 
-    private void disturb(Map<String, Integer> floors) {
+    private void disturb(Map<String, Integer> floors, Multiset<String> lost) {
         App app = arrivals.oneOf(List.copyOf(apps.values()));
         if (random.nextInt(3) == 0) {
             String node = arrivals.oneOf(NODES);
             log.add("only " + node + " is drained");
             NODES.forEach(oracle::uncordon);
+            lost.addAll(oracle.federated().pods().appsOn(node));
             oracle.drain(node);
-            floors.clear();
         } else if (random.nextInt(4) == 0) {
             String node = arrivals.oneOf(NODES);
             log.add(node + " is lost");
+            lost.addAll(oracle.federated().pods().appsOn(node));
             oracle.lose(node);
-            floors.clear();
         } else if (app.finishes()
                 && !app.kind().equals("CronJob")
                 && floors.get(app.name()) == app.replicas()) {

@@ -99,14 +99,7 @@ spec: {drivers: [{name: ebs.csi.aws.com, nodeID: %1$s, allocatable: {count: 1}}]
         if (count == 0) {
             return true;
         }
-        // An intended difference: a cordoned node has no capacity, even for a pod that names it.
-        if (app.nodeName().isPresent()
-                && app.nodeName()
-                        .map(name -> client.nodes().withName(name).get())
-                        .filter(node -> node.getSpec().getUnschedulable() == null)
-                        .isEmpty()) {
-            return false;
-        }
+
         var probe =
                 client.pods()
                         .inNamespace("default")

@@ -12,6 +12,9 @@ import dev.portolan.model.simulation.GitCommit;
 import dev.portolan.model.simulation.Seeds;
 import dev.portolan.model.simulation.TsvFile;
 
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,6 +140,43 @@ class OneBigClusterIT {
         rollOut(db.withReplicas(3));
 
         oracle.check(side -> assertThat(side.pods().fewestReady("db")).isEqualTo(3));
+    }
+
+    @Test
+    void anUpdateEndsAlthoughAReplicaSetNotesAnEarlierShare() {
+        App web = App.of("Deployment", "web", 3);
+        startWith(ONE_NODE_EACH, web);
+        oracle.clusters()
+                .forEach(cluster ->
+                        cluster.client()
+                                .apps()
+                                .replicaSets()
+                                .inNamespace("default")
+                                .resources()
+                                .forEach(replicaSet ->
+                                        replicaSet.patch(
+                                                PatchContext.of(PatchType.JSON_MERGE),
+"""
+{"metadata": {"annotations": {"deployment.kubernetes.io/desired-replicas": "2"}}}\
+""")));
+
+        oracle.apply(web.withImage("app:2").manifest());
+
+        oracle.eventually(_ -> web.withImage("app:2").assertRolledOut(oracle.federated()));
+        assertThat(oracle.clusters().getFirst().pods())
+                .as("Kubernetes by itself stalls")
+                .map(PodLedger::imageOf)
+                .containsOnly("app:0");
+    }
+
+    @Test
+    void aVictimDoesNotWaitForItsOtherReplicas() {
+        startWith(
+                List.of(List.of(1), List.of(1), List.of(0)),
+                App.of("Deployment", "low", 2).withGpus(1, ""));
+        oracle.drain("alpha-0");
+
+        rollOut(App.of("Deployment", "high", 1).withGpus(1, "urgent"));
     }
 
     @Test

@@ -42,6 +42,14 @@ final class PodLedger {
         return readyByAppAndUid.row(app).size();
     }
 
+    /** Returns the application of each ready pod on a node. */
+    synchronized List<String> appsOn(String node) {
+        return readyByAppAndUid.values().stream()
+                .filter(pod -> node.equals(pod.getSpec().getNodeName()))
+                .map(PodLedger::appOf)
+                .toList();
+    }
+
     /** Returns the image of each ready pod. */
     synchronized List<String> images(String app) {
         return readyByAppAndUid.row(app).values().stream().map(PodLedger::imageOf).toList();

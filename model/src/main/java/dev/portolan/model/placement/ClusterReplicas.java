@@ -57,4 +57,12 @@ public record ClusterReplicas(ClusterName cluster, int replicas, Optional<Resour
     public static int total(List<ClusterReplicas> shares) {
         return shares.stream().mapToInt(ClusterReplicas::replicas).sum();
     }
+
+    /** Returns the replicas that some shares give a cluster. */
+    public static int countOn(ClusterName cluster, List<ClusterReplicas> shares) {
+        return shares.stream()
+                .filter(share -> share.cluster().equals(cluster))
+                .mapToInt(ClusterReplicas::replicas)
+                .sum();
+    }
 }

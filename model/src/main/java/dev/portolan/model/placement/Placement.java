@@ -1,6 +1,7 @@
 package dev.portolan.model.placement;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.FormerPolicy;
@@ -199,6 +200,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      *     other workloads cannot use that capacity
      * @param preempted the number of unplaced replicas that were preempted; unlike other unplaced
      *     replicas, they do not keep running in their previous cluster
+     * @param preemptedTo the shares that preemption has lowered, until they change again; no
+     *     further pod there waits for its replacement
      * @param opinions the responses of placement plugins at the time of the decision
      * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
      *     assigned now, the number of replicas with volumes
@@ -222,6 +225,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<Decision> history,
             List<ClusterReplicas> nominated,
             int preempted,
+            Map<ClusterName, Integer> preemptedTo,
             List<PluginResponse> opinions,
             List<ClusterReplicas> retainedVolumes,
             List<UnhealthyMember> unhealthy,
@@ -240,11 +244,19 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             clusters = List.copyOf(clusters);
             history = List.copyOf(history);
             nominated = List.copyOf(nominated);
+            preemptedTo = ImmutableSortedMap.copyOf(preemptedTo);
             opinions = List.copyOf(opinions);
             retainedVolumes = List.copyOf(retainedVolumes);
             unhealthy = List.copyOf(unhealthy);
             quotaLimits = List.copyOf(quotaLimits);
             formerOrdinals = ImmutableSortedMap.copyOf(formerOrdinals);
+        }
+
+        /** Returns the part of {@link #preemptedTo} that still holds for an assignment. */
+        public Map<ClusterName, Integer> preemptedAmong(List<ClusterReplicas> shares) {
+            return Maps.filterEntries(
+                    preemptedTo,
+                    left -> ClusterReplicas.countOn(left.getKey(), shares) == left.getValue());
         }
 
         /** Returns the members that the workload avoids, because it was unhealthy there. */

@@ -47,6 +47,9 @@ record ApplyGuard(
                     "the claim has been deleted, and loses its data when its pods stop; copy the"
                             + " data out of them first");
         }
+        if (CronJobMoveRule.forgetsRun(apply.body(), existing)) {
+            return Optional.of("has just started a run");
+        }
         boolean hasOurLabel = ManagedMetadata.haveSameFederation(existing, apply.body());
         if (!isForeign(existing)) {
             return ManagedMetadata.revision(apply.body())

@@ -98,7 +98,9 @@ record CopyDifference(
                 apply.key(),
                 baseline.or(input::driftBaseline).orElse(Set.of()),
                 apply.autoscaledField());
-        if (!drift.isEmpty() && ruleFor(apply, context).mode() == DriftRule.Mode.Report) {
+        if (!drift.isEmpty()
+                && ruleFor(apply, context).mode() == DriftRule.Mode.Report
+                && !drift.contains("status.lastScheduleTime")) {
             return new CopyDifference(
                     Optional.empty(),
                     Optional.of(new ControlFinding(ControlFinding.Kind.Drifted, describe(drift))),
@@ -121,7 +123,6 @@ record CopyDifference(
         DriftRule rule = context.controls().drift(apply.key());
         return rule.equals(DriftRule.CORRECT)
                         || SuspensionRule.isFencing(apply, context)
-                        || apply.body().has("status", "lastScheduleTime")
                         || ClaimRetention.isStopped(apply.body())
                         || apply.cached().filter(ClaimRetention::isStopped).isPresent()
                 ? DriftRule.CORRECT

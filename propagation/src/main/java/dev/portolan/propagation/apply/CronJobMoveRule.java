@@ -59,6 +59,11 @@ public final class CronJobMoveRule {
                 lastRun(copy).equals(lastRun(template))
                         && lastRun(copy).endsWith(":00Z")
                         && template.at("status", "active").size() == 1
+                        && copy.at("status", "active")
+                                .path(0)
+                                .path("name")
+                                .asText()
+                                .endsWith("-" + Instant.parse(lastRun(copy)).getEpochSecond() / 60)
                         && job.path("completions").asInt(job.path("parallelism").asInt(1)) == 1
                         && !template.at("spec", "suspend").asBoolean()
                         && !copy.has("spec", "startingDeadlineSeconds");
@@ -79,6 +84,11 @@ public final class CronJobMoveRule {
             return withLastRun(suspended(manifest), last);
         }
         return isDue ? withLastRun(manifest, last) : manifest;
+    }
+
+    /** Returns true if a write would make a copy forget a run. */
+    static boolean forgetsRun(Document manifest, Document copy) {
+        return !lastRun(manifest).isEmpty() && lastRun(copy).compareTo(lastRun(manifest)) > 0;
     }
 
     private static boolean hasGivenUpRun(Document copy, Document template) {

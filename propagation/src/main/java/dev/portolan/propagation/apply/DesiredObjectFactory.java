@@ -166,7 +166,7 @@ public record DesiredObjectFactory(
                 .findAny()
                 .map(placement ->
                         PodLimits.of(
-                                placement.spec(),
+                                placement,
                                 placement.policyKey().flatMap(objects),
                                 !lister.apply(ResourceType.PLACEMENT_QUOTAS, placement.namespace())
                                         .isEmpty()))

@@ -19,6 +19,7 @@ import dev.portolan.model.workload.PodTemplatePaths;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -30,20 +31,29 @@ import java.util.stream.Collectors;
  *     PlacementQuota
  * @param templateReplicas see {@link Placement.Spec#templateReplicas}
  * @param isDivided whether the members share the replicas, and so the limits of a rolling update
+ * @param pending the replicas that have no member for lack of room
+ * @param preemptedOn the members whose pods beyond their share were preempted
  */
 public record PodLimits(
         boolean mayLeaveVolumes,
         Optional<Map<ClusterName, ResourceVector>> reserved,
         Optional<Integer> templateReplicas,
-        boolean isDivided) {
+        boolean isDivided,
+        int pending,
+        Set<ClusterName> preemptedOn) {
     static final PodLimits DEFAULT =
-            new PodLimits(false, Optional.empty(), Optional.empty(), false);
+            new PodLimits(false, Optional.empty(), Optional.empty(), false, 0, Set.of());
 
     static final String UNRESERVED =
             "waits until the PlacementQuota and the member have room for its larger requests";
     static final String UNDECIDED = "waits until the scheduler has placed its further replicas";
 
-    static PodLimits of(Placement.Spec placement, Optional<StoredObject> policy, boolean hasQuota) {
+    static PodLimits of(Placement placed, Optional<StoredObject> policy, boolean hasQuota) {
+        Placement.Spec placement = placed.spec();
+        boolean isCapped =
+                !placed.status().quotaLimits().isEmpty()
+                        || policy.filter(found -> found.content().has("spec", "replicas", "limits"))
+                                .isPresent();
         return new PodLimits(
                 policy.filter(found ->
                                 found.content()
@@ -64,7 +74,13 @@ public record PodLimits(
                                 found.content()
                                         .text("spec", "replicas", "mode")
                                         .equals(ReplicaRule.Mode.Divide.name()))
-                        .isPresent());
+                        .isPresent(),
+                isCapped
+                        ? 0
+                        : Math.max(
+                                0,
+                                placement.replicas() - ClusterReplicas.total(placement.clusters())),
+                Set.copyOf(placed.status().preemptedAmong(placement.clusters()).keySet()));
     }
 
     /**

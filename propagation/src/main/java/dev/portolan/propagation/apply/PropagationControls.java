@@ -124,4 +124,14 @@ public record PropagationControls(
                 .flatMap(use -> use.keptFor().stream())
                 .toList();
     }
+
+    /**
+     * Returns true unless a suspension or a revoked permission keeps an object in a member as it
+     * is.
+     */
+    public boolean allowsWrites(ResourceKey key, ClusterName member) {
+        return !suspendedMembers().contains(member)
+                && !isRevoked(key, member)
+                && suspendedBy(key).isEmpty();
+    }
 }

@@ -44,7 +44,10 @@ record RollingUpdateRule(
         ResourceType type = desired.key().type();
         UpdateProgress own = progress.get(member);
         int replicas = replicasIn(member);
-        int total = Math.max(replicas, IntMath.saturatedAdd(totalReplicas(), unplaced()));
+        int total =
+                Math.max(
+                        replicas,
+                        IntMath.saturatedAdd(totalReplicas(), desired.limits().pending()));
         RollingUpdate local = RollingUpdate.of(type, manifest, replicas).orElse(null);
         if (own == null || local == null) {
             return manifest;
@@ -61,8 +64,11 @@ record RollingUpdateRule(
         int allowance =
                 own.available() == 0 ? wanted : Math.clamp(leftByOthers(whole, own), 0, wanted);
 
-        // A pause also stops the progress deadline of a full member.
-        if (allowance == 0 && wanted > 0 && (local.maxSurge() == 0 || own.lacksRoom())) {
+        // A pause also stops the progress deadline of a full member. It must not keep a broken old
+        // pod.
+        if (allowance == 0
+                && wanted > 0
+                && (local.maxSurge() == 0 || (own.lacksRoom() && own.broken() == 0))) {
             return UpdateLimits.impose(manifest, hold(manifest, replicas));
         }
         Map<UpdateLimits.Field, JsonNode> limits = new EnumMap<>(UpdateLimits.Field.class);
@@ -96,7 +102,10 @@ record RollingUpdateRule(
     private long leftByOthers(RollingUpdate whole, UpdateProgress own) {
         long unclaimed = whole.maxUnavailable();
         long spare =
-                (long) replicasIn(member) + whole.maxUnavailable() - shareOf(member) - unplaced();
+                (long) replicasIn(member)
+                        + whole.maxUnavailable()
+                        - shareOf(member)
+                        - desired.limits().pending();
         boolean isPreceded = false;
         boolean mayRise = true;
         for (var entry : Maps.filterKeys(progress, name -> !name.equals(member)).entrySet()) {
@@ -113,14 +122,6 @@ record RollingUpdateRule(
         int repairs = Math.min(own.broken(), replicasIn(member) - own.available());
         long left = Math.min(unclaimed, Math.max(repairs, isPreceded ? 0 : spare));
         return mayRise ? left : Math.min(left, own.allowance());
-    }
-
-    /** Replicas without a member are unavailable, like pending pods on one cluster. */
-    private int unplaced() {
-        return Math.max(
-                0,
-                desired.asked()
-                        - desired.shares().values().stream().mapToInt(Integer::intValue).sum());
     }
 
     private int totalReplicas() {

@@ -30,7 +30,9 @@ public final class WorkloadMoveRule {
             Map<ClusterName, MemberReplicaCounts> copies) {
         int share = desired.shares().getOrDefault(member, 0);
         int current = copies.containsKey(member) ? copies.get(member).replicas() : 0;
-        if (current <= share || desired.hasSingleWriter()) {
+        if (current <= share
+                || desired.hasSingleWriter()
+                || desired.limits().preemptedOn().contains(member)) {
             return share;
         }
         int total = desired.shares().values().stream().mapToInt(Integer::intValue).sum();

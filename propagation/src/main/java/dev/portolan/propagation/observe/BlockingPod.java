@@ -44,17 +44,23 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
      */
     static Optional<BlockingPod> findSurplus(Document copy, List<Document> pods) {
         int replicas = copy.at("spec", "replicas").asInt(1);
-        int start = StatefulSetOrdinals.start(copy);
+
         if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
                 || pods.stream().anyMatch(ObjectFields::isTerminating)
                 || PodIndex.serving(pods).count() < replicas) {
             return Optional.empty();
         }
         return pods.stream()
-                .filter(pod ->
-                        ordinalOf(pod).filter(n -> n < start || n - start >= replicas).isPresent())
+                .filter(pod -> isOutOfRange(pod, copy))
                 .max(Comparator.comparing(pod -> ordinalOf(pod).orElseThrow()))
                 .map(pod -> new BlockingPod(pod.name(), pod.uid(), false));
+    }
+
+    static boolean isOutOfRange(Document pod, Document copy) {
+        int start = StatefulSetOrdinals.start(copy);
+        return ordinalOf(pod)
+                .filter(n -> n < start || n - start >= copy.at("spec", "replicas").asInt(1))
+                .isPresent();
     }
 
     private static boolean blocks(Document pod, Document copy) {

@@ -157,10 +157,11 @@ final class CachedFields {
             copyFields(
                     object.at("metadata", "annotations"),
                     root.withObject("/metadata/annotations"),
-                    RolloutHistory.DEPLOYMENT_REVISION);
+                    RolloutHistory.DEPLOYMENT_REVISION,
+                    WorkloadReport.DESIRED_REPLICAS);
         }
         copyFields(object.at("spec"), root.putObject("spec"), "replicas", "ordinals");
-        copyFields(object.at("status"), root.putObject("status"), "phase");
+        copyFields(object.at("status"), root.putObject("status"), "phase", "succeeded", "failed");
         UsedObjectIndex.retain(type, object, root);
         OrphanedPods.retain(type, object, root);
         PodAdoptionRule.retain(type, object, root);

@@ -216,6 +216,8 @@ final class MemberViewUpdater {
             reindex(eventsByUid, key, before, after, subject).stream()
                     .flatMap(uid -> Stream.ofNullable(managedByUid.get(uid)))
                     .forEach(outdated::add);
+        } else if (type.equals(ResourceType.JOBS)) {
+            after.or(() -> before).map(job -> managedByUid.get(job.uid())).ifPresent(outdated::add);
         } else if (type.equals(ResourceType.NAMESPACES)) {
             localObjects =
                     localObjects.updated(
@@ -288,6 +290,9 @@ final class MemberViewUpdater {
         }
         if (copy.isPresent()) {
             report = withPodFindings(report, key, copy.get(), owned);
+            if (key.type().equals(ResourceType.DEPLOYMENTS) && !owned.isEmpty()) {
+                report = report.withStaleReplicaSet(staleReplicaSet(key, report));
+            }
             if (report.lacksRoom() && report.generationObserved()) {
                 report = report.withSurplus(BlockingPod.findSurplus(copy.get(), owned));
             }
@@ -357,7 +362,10 @@ final class MemberViewUpdater {
                 .map(interpreter -> report.interpreted(interpreter, live, owned))
                 .orElse(report)
                 .withPodFindings(
-                        refusals.find(key.type(), live, owned),
+                        refusals.find(key.type(), live, owned)
+                                .filter(_ ->
+                                        !key.type().equals(ResourceType.CRON_JOBS)
+                                                || !hasStartedRun(live)),
                         Math.min(readyLimit.applyAsInt(owned), servingLimit(key, owned)),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
@@ -375,6 +383,29 @@ final class MemberViewUpdater {
             return Integer.MAX_VALUE;
         }
         return pods.countStaying(key, input.snapshot());
+    }
+
+    private boolean hasStartedRun(Document cronJob) {
+        return cronJob.items("status", "active").stream()
+                .flatMap(run ->
+                        input
+                                .snapshot()
+                                .find(
+                                        new ResourceKey(
+                                                ResourceType.JOBS,
+                                                cronJob.namespace(),
+                                                run.path("name").asText()))
+                                .stream())
+                .anyMatch(PodRefusals::hasRunPods);
+    }
+
+    private Optional<ResourceKey> staleReplicaSet(ResourceKey deployment, WorkloadReport report) {
+        if (!report.generationObserved() || report.updated() > 0) {
+            return Optional.empty();
+        }
+        return pods.controllersOf(deployment)
+                .filter(key -> input.snapshot().find(key).filter(report::isStalledBy).isPresent())
+                .findFirst();
     }
 
     private void updateService(ServiceRef service) {

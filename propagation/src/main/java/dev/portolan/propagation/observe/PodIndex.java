@@ -183,6 +183,13 @@ final class PodIndex {
                 .sum();
     }
 
+    Stream<ResourceKey> controllersOf(ResourceKey rootOwner) {
+        return ownedBy(rootOwner).stream()
+                .map(pods::get)
+                .map(owned -> owned.owners().getFirst())
+                .distinct();
+    }
+
     private static boolean isServing(Document pod) {
         return ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod);
     }

@@ -61,15 +61,13 @@ public final class PodRefusals {
                                     condition.path("message").asText()));
         }
         if (type.equals(ResourceType.STATEFUL_SETS)
-                && lacksReplicas
+                && pods.stream().filter(pod -> !BlockingPod.isOutOfRange(pod, workload)).count()
+                        < workload.at("spec", "replicas").asInt(1)
                 && !waitsForPredecessor(workload, pods)) {
-            return fromEvent(workload.uid(), pods, true);
+            return fromEvent(workload.uid(), pods, lacksReplicas);
         }
         if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
-            boolean started =
-                    !pods.isEmpty()
-                            || statusCount(workload, "succeeded") > 0
-                            || !workload.text("status", "failedIndexes").isEmpty();
+            boolean started = !pods.isEmpty() || hasRunPods(workload);
             return fromEvent(workload.uid(), pods, !started);
         }
         if (type.equals(ResourceType.CRON_JOBS) && pods.isEmpty()) {
@@ -100,6 +98,11 @@ public final class PodRefusals {
                                 .allMatch(created -> created.compareTo(lastTimestamp(event)) <= 0))
                 .map(event ->
                         new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
+    }
+
+    /** The event of such a Job may be older than its pods, which are not cached once they end. */
+    static boolean hasRunPods(Document job) {
+        return statusCount(job, "succeeded") + statusCount(job, "failed") > 0;
     }
 
     private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {

@@ -39,6 +39,7 @@ import java.util.Optional;
  * @param containers the trouble in the pods of a staged workload; only its failure for any other
  * @param unreadyOld the pods of earlier templates that are not ready, during a rolling update
  * @param surplus see {@link BlockingPod#findSurplus}
+ * @param staleReplicaSet see {@link #isStalledBy}
  */
 @RecordBuilder
 public record WorkloadReport(
@@ -59,8 +60,12 @@ public record WorkloadReport(
         String interpreterError,
         ContainerTrouble containers,
         int unreadyOld,
-        Optional<BlockingPod> surplus)
+        Optional<BlockingPod> surplus,
+        Optional<ResourceKey> staleReplicaSet)
         implements WorkloadReportBuilder.With {
+    /** The annotation in which a ReplicaSet notes the replicas of its Deployment. */
+    public static final String DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
+
     /**
      * A refusal to create pods, for example by a quota.
      *
@@ -124,6 +129,7 @@ public record WorkloadReport(
                 "",
                 ContainerTrouble.NONE,
                 0,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -156,6 +162,7 @@ public record WorkloadReport(
                 "",
                 ContainerTrouble.NONE,
                 0,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -206,6 +213,16 @@ public record WorkloadReport(
     /** Returns true if a pod is unschedulable or refused. */
     public boolean lacksRoom() {
         return unschedulable.isPresent() || refused.isPresent();
+    }
+
+    /**
+     * Returns true for a ReplicaSet that has all replicas of this Deployment, but notes another
+     * number.
+     */
+    public boolean isStalledBy(Document replicaSet) {
+        return replicaSet.at("spec", "replicas").asInt() == desired
+                && replicaSet.at("metadata", "annotations", DESIRED_REPLICAS).asInt(desired)
+                        != desired;
     }
 
     private record Counts(int desired, int replicas, int ready, int updated, int available) {

@@ -170,10 +170,7 @@ final class PlacementStatusBuilder {
     }
 
     private int shareOf(MemberView view) {
-        return placement.spec().clusters().stream()
-                .filter(share -> share.cluster().equals(view.member()))
-                .mapToInt(ClusterReplicas::replicas)
-                .sum();
+        return ClusterReplicas.countOn(view.member(), placement.spec().clusters());
     }
 
     private Optional<CopyProblem.Reason> firstProblem(MemberView view) {
@@ -252,7 +249,11 @@ final class PlacementStatusBuilder {
                         .equals("OnDelete")) {
             problems.add(
                     UpdateLimits.holdsBack(copy)
-                            ? "the rollout waits for replicas in other members"
+                            ? "the rollout waits for replicas "
+                                    + (placement.status().unplaced() > 0
+                                            ? "that are unplaced or "
+                                            : "")
+                                    + "in other members"
                             : "the rollout has not finished");
         }
         if (workload.type().equals(ResourceType.DAEMON_SETS) && report.ready() < report.desired()) {

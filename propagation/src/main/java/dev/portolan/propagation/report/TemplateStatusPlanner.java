@@ -138,6 +138,13 @@ final class TemplateStatusPlanner {
                 Condition.find(placement.status().conditions(), Placement.HEALTHY)
                         .filter(healthy -> !healthy.isTrue())
                         .map(Condition::lastTransitionTime)
+                        .or(() ->
+                                desired.template()
+                                        .content()
+                                        .optionalText("status", "lastScheduleTime")
+                                        .filter(_ ->
+                                                desired.key().type().equals(ResourceType.CRON_JOBS))
+                                        .map(Instant::parse))
                         .orElse(now);
         views.forEach((name, view) -> {
             FederationSnapshot.Member member = snapshot.members().get(name);
@@ -188,7 +195,9 @@ final class TemplateStatusPlanner {
             return Optional.empty(); // The status of one version does not fit another.
         }
         Optional<Document> next = TemplateStatusAggregator.next(input);
-        if (template.key().type().equals(ResourceType.CRON_JOBS)) {
+        // An override could keep the next member from making up for a run.
+        if (template.key().type().equals(ResourceType.CRON_JOBS)
+                && !desired.overrides().hasRules()) {
             next =
                     Optional.of(withRefusedRunDue(next.orElse(template.content()), input))
                             .filter(changed -> !changed.equals(template.content()));

@@ -1,5 +1,7 @@
 package dev.portolan.propagation.rollout;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnection;
@@ -148,27 +150,33 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
     }
 
     /**
-     * As in a rolling update, only one pod of the whole may be missing, so the members take turns.
+     * As in a rolling update, only one pod of the whole may be missing, and never the last. So the
+     * members take turns, except those that are lost or suspended.
      */
     private boolean mayMakeRoom(CopyKey key, FederationSnapshot snapshot) {
         DesiredObject desired = snapshot.desired(key.object()).orElse(null);
         if (desired == null
                 || !desired.updatesAsAWhole()
                 || desired.hasSingleWriter()
-                || snapshot.controls().suspendedMembers().contains(key.member())
-                || snapshot.controls().isRevoked(key.object(), key.member())) {
+                || !snapshot.controls().allowsWrites(key.object(), key.member())) {
             return false;
         }
-        long missing = desired.shares().values().stream().mapToLong(Integer::longValue).sum();
-        for (ClusterName member : leader.views().holdersOf(key.object())) {
-            Optional<WorkloadReport> report = reportOf(member, key.object());
-            if (member.compareTo(key.member()) < 0
-                    && report.flatMap(WorkloadReport::surplus).isPresent()) {
-                return false;
+        long wanted = 0;
+        long ready = 0;
+        for (ClusterName member :
+                Sets.union(leader.views().holdersOf(key.object()), desired.shares().keySet())) {
+            if (leader.views().view(member).health().ready().orElse(true)
+                    && snapshot.controls().allowsWrites(key.object(), member)) {
+                Optional<WorkloadReport> report = reportOf(member, key.object());
+                if (member.compareTo(key.member()) < 0
+                        && report.flatMap(WorkloadReport::surplus).isPresent()) {
+                    return false;
+                }
+                wanted += desired.shares().getOrDefault(member, 0);
+                ready += report.map(WorkloadReport::confirmedReady).orElse(0);
             }
-            missing -= report.map(WorkloadReport::confirmedReady).orElse(0);
         }
-        return missing <= 0;
+        return ready >= wanted && ready > 1;
     }
 
     private Optional<WorkloadReport> reportOf(ClusterName member, ResourceKey key) {

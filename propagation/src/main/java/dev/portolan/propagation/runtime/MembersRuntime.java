@@ -60,6 +60,7 @@ import dev.portolan.propagation.report.ServiceReporter;
 import dev.portolan.propagation.report.TemplateStatusReporter;
 import dev.portolan.propagation.rollout.BlockingPodRemover;
 import dev.portolan.propagation.rollout.RolloutController;
+import dev.portolan.propagation.rollout.StalledDeploymentReconciler;
 
 import java.net.InetAddress;
 import java.time.Duration;
@@ -244,6 +245,11 @@ public final class MembersRuntime implements AutoCloseable {
                 ofCopies(
                         "export-status",
                         term -> new ExportReporter(contextOf(term), sessions::verifiedConnection)),
+                ofCopies(
+                        "stalled-deployments",
+                        term ->
+                                new StalledDeploymentReconciler(
+                                        contextOf(term), term, sessions::verifiedConnection)),
                 ofCopies(
                         "blocking-pods",
                         term ->

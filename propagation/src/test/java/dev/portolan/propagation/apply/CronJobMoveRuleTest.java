@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 
 final class CronJobMoveRuleTest {
+    private static final String RUN_AT_TEN = "{'name': 'backup-29979960'}";
+
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -55,7 +57,7 @@ final class CronJobMoveRuleTest {
         Document first =
                 CronJobMoveRule.arriving(
                         manifest,
-                        CronJobMoveRule.suspended(cronJob("", "10:00:00", "{}")),
+                        CronJobMoveRule.suspended(cronJob("", "10:00:00", RUN_AT_TEN)),
                         template);
         assertThat(first.at("spec", "suspend").asBoolean()).isTrue();
         assertThat(first.text("status", "lastScheduleTime")).endsWith("10:05:00Z");
@@ -66,7 +68,7 @@ final class CronJobMoveRuleTest {
 
     @Test
     void aRefusedRunStartsElsewhereOnlyWhenItsCopyIsGone() {
-        Document copy = cronJob("", "10:00:00", "{}");
+        Document copy = cronJob("", "10:00:00", RUN_AT_TEN);
         Document due = CronJobMoveRule.withRunDue(copy, copy);
         assertThat(CronJobMoveRule.mayDelete(CronJobMoveRule.suspended(copy), due)).isTrue();
         assertThat(List.of(due, cronJob("", "09:59:59", "")))
@@ -84,7 +86,13 @@ final class CronJobMoveRuleTest {
                 "'jobTemplate': {'spec': {'completions': 2}}"
             })
     void aRunThatCouldBeLostOrRepeatedStays(String spec) {
-        Document copy = cronJob(spec, "10:00:00", "{}");
+        Document copy = cronJob(spec, "10:00:00", RUN_AT_TEN);
+        assertThat(CronJobMoveRule.withRunDue(copy, copy)).isEqualTo(copy);
+    }
+
+    @Test
+    void anEarlierRunDoesNotMakeTheLatestDue() {
+        Document copy = cronJob("", "10:05:00", RUN_AT_TEN);
         assertThat(CronJobMoveRule.withRunDue(copy, copy)).isEqualTo(copy);
     }
 

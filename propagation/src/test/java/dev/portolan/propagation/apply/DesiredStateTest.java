@@ -92,7 +92,8 @@ class DesiredStateTest {
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true"})
     void aCustomWorkloadThatGrewWaitsForTheScheduler(int size, boolean waits) {
-        var decidedOnTwo = new PodLimits(false, Optional.empty(), Optional.of(2), false);
+        var decidedOnTwo =
+                new PodLimits(false, Optional.empty(), Optional.of(2), false, 0, Set.of());
 
         assertThat(PodLimits.awaitsScaleUp(customWorkload(size).withLimits(decidedOnTwo)))
                 .isEqualTo(waits);

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Tests the limits of alpha, which shares a Deployment equally with beta. */
 class RollingUpdateRuleTest {
@@ -63,9 +64,17 @@ class RollingUpdateRuleTest {
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
         var desired =
                 new DesiredObject(
-                        StoredObject.derived(key, new Revision(1), manifest),
-                        2 * share + (alpha.equals("short") ? 1 : 0),
-                        Map.of(ALPHA, share, BETA, share));
+                                StoredObject.derived(key, new Revision(1), manifest),
+                                2 * share,
+                                Map.of(ALPHA, share, BETA, share))
+                        .withLimits(
+                                new PodLimits(
+                                        false,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        true,
+                                        alpha.equals("short") ? 1 : 0,
+                                        Set.of()));
         int broken = alpha.equals("broken") ? 1 : 0;
         var progress =
                 Map.of(

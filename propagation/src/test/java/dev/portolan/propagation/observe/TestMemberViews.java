@@ -54,6 +54,7 @@ public final class TestMemberViews {
                         "",
                         ContainerTrouble.NONE,
                         0,
+                        Optional.empty(),
                         Optional.empty());
         return observed(member, Map.of(workload, report), Map.of());
     }

@@ -194,7 +194,14 @@ final class PodRefusalStatusTest {
                                 new StoredObject(WEB, Revision.ZERO, Revision.ZERO, template),
                                 2,
                                 Map.of(FRA, share))
-                        .withLimits(new PodLimits(false, Optional.empty(), Optional.empty(), true));
+                        .withLimits(
+                                new PodLimits(
+                                        false,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        true,
+                                        0,
+                                        Set.of()));
         stored =
                 new PodRefusalStatus(
                                 desired,

@@ -192,6 +192,7 @@ spec:
                   description: The unplaced replicas for which preemption is freeing capacity, by cluster.
                   items: {$ref: dev.portolan.ClusterReplicas}
                 preempted: {type: integer, format: int32, description: The number of unplaced replicas that were preempted. They do not keep running in their previous cluster.}
+                preemptedTo: {type: object, additionalProperties: {type: integer, format: int32}, description: "The shares that preemption has lowered, by cluster, until they change again."}
                 requestsHeld: {type: boolean, description: "Whether a cluster keeps its earlier reservation, because the pods' larger requests do not fit."}
                 quotaLimits:
                   type: array

@@ -154,6 +154,7 @@ public final class PlacementRenderer {
         putUnless(List.of(), status, "quotaLimits", plan.quotaLimits());
         putUnless(List.of(), status, "opinions", pluginResponses);
         putUnless(0, status, "preempted", next.status().preempted());
+        putUnless(Map.of(), status, "preemptedTo", next.status().preemptedTo());
         putUnless(List.of(), status, "nominated", nominated);
         // Serialize the tree, because readers cannot navigate into its POJO nodes.
         return new Rendered(next, Document.packed(Document.wrap(root).toBytes()));
@@ -176,6 +177,12 @@ public final class PlacementRenderer {
         ObjectNode status = root.withObject("/status");
         status.put("unplaced", before.status().unplaced() + evicted);
         status.put("preempted", before.status().preempted() + evicted);
+        for (ClusterReplicas share : before.spec().clusters()) {
+            int left = ClusterReplicas.countOn(share.cluster(), remaining);
+            if (left < share.replicas()) {
+                status.withObjectProperty("preemptedTo").put(share.cluster().value(), left);
+            }
+        }
         if (hasPersistentData) {
             putUnless(List.of(), status, "retainedVolumes", before.volumesRetainedAfter(remaining));
         }
@@ -306,6 +313,7 @@ public final class PlacementRenderer {
                         : prependToHistory(before, plan.clusters(), plan.describeChange(), now),
                 nominated,
                 Math.min(before.preempted(), plan.unplaced()),
+                before.preemptedAmong(plan.clusters()),
                 pluginResponses,
                 existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()),
                 before.unhealthy(),
