@@ -74,8 +74,8 @@ final class OneClusterOracle implements AutoCloseable {
 
     OneClusterOracle(Path directory) throws Exception {
         try {
-            var single = new PodLedger();
-            var federated = new PodLedger();
+            var single = new PodLedger("one");
+            var federated = new PodLedger("federation");
             reference = ControlPlane.start(directory.resolve("one"), single, lifecycle);
             for (String name : MEMBERS) {
                 members.put(

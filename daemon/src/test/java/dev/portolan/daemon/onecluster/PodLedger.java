@@ -7,6 +7,9 @@ import com.google.common.collect.Table;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,20 +19,34 @@ import java.util.Map;
  * controller can know that it is ready, so a slow watch cannot invent an outage. Thread-safe.
  */
 final class PodLedger {
+    private static final Logger LOG = LoggerFactory.getLogger(PodLedger.class);
+
     private final Table<String, String, Pod> readyByAppAndUid = HashBasedTable.create();
     private final Map<String, Integer> fewestReady = new HashMap<>();
     private final ListMultimap<String, String> stopped = ArrayListMultimap.create();
 
+    private final String side;
+
+    PodLedger(String side) {
+        this.side = side;
+    }
+
     synchronized void onReady(Pod pod) {
+        log("ready", pod);
         readyByAppAndUid.put(appOf(pod), pod.getMetadata().getUid(), pod);
     }
 
     synchronized void onStopped(Pod pod) {
         String app = appOf(pod);
         if (readyByAppAndUid.remove(app, pod.getMetadata().getUid()) != null) {
+            log("stopped", pod);
             fewestReady.merge(app, ready(app), Math::min);
             stopped.put(app, pod.getMetadata().getName());
         }
+    }
+
+    private void log(String change, Pod pod) {
+        LOG.info("event=pod-{} side={} pod={} node={} image={}", change, side, pod.getMetadata().getName(), pod.getSpec().getNodeName(), imageOf(pod));
     }
 
     /** Forgets which pods have stopped. */
