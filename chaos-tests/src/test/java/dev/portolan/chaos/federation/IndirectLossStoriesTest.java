@@ -119,6 +119,24 @@ final class IndirectLossStoriesTest {
     }
 
     @Test
+    void aCopyThatWasDepartingAtTheBackupIsNotRolledBack() {
+        startDatabase();
+        apply(DEFINITION.formatted("size: {type: integer}"));
+        apply(
+                """
+                {apiVersion: portolan.dev/v1alpha1, kind: ResourceInterpreter, metadata: {name: databases.example.org},
+                 spec: {requests: "{'cpu': '1'}", readyReplicas: "0"}}
+                """);
+        place("example.org/v1", "Database", "beta");
+        federation.play(new Act.BackUp());
+        federation.operator.patchSpec(DATABASE, "size", 3);
+        federation.play(WATCH, new Act.Restore(0), WATCH, new Act.Resume());
+
+        assertThat(alpha.get(DATABASE).orElseThrow().content().text("spec", "size")).isEqualTo("3");
+        assertThat(endangered()).containsExactly(DATABASE.toString());
+    }
+
+    @Test
     void aCustomResourceThatMovesLeavesItsClaims() {
         startDatabase();
         place("example.org/v1", "Database", "beta");

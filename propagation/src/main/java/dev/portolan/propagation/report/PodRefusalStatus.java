@@ -85,14 +85,7 @@ record PodRefusalStatus(
                                     refused.message(),
                                     PodRefusal.GRACE_PERIOD))
                     .or(() -> report.flatMap(found -> ofUnschedulable(found, stored)))
-                    .or(() ->
-                            stored.filter(past ->
-                                            Math.max(
-                                                            share,
-                                                            report.map(WorkloadReport::ready)
-                                                                    .orElse(0))
-                                                    <= past.accepted())
-                                    .flatMap(this::remember));
+                    .or(() -> stored.filter(past -> !isOutrun(past, report)).flatMap(this::remember));
         } catch (OverrideFailure | DocumentException _) {
             return stored; // Propagation reports a template that cannot be read.
         }
@@ -223,6 +216,15 @@ record PodRefusalStatus(
                 .movesAt(movesAt)
                 .stalled(false)
                 .build();
+    }
+
+    /**
+     * Returns true if the member has more replicas than it had accepted. The ready pods of an update
+     * that needs spare room do not show that, because they were all ready at the refusal.
+     */
+    private boolean isOutrun(PodRefusal past, Optional<WorkloadReport> report) {
+        return share > past.accepted()
+                || (report.map(WorkloadReport::ready).orElse(0) > past.accepted() && !updateNeedsTheRoom());
     }
 
     /**

@@ -164,6 +164,18 @@ final class PodRefusalStatusTest {
         assertThat(stored).isEmpty();
     }
 
+    @Test
+    void aReplicaThatHasMadeWayReturnsOnlyAfterTheUpdate() {
+        step(pending(2, false), 2, 0);
+        Document updating = template.edit(root -> root.withObject("/status").put("replicas", 2));
+
+        step(TestMemberViews.running(FRA, WEB, 2).withManagedObjects(Map.of(WEB, updating)), 1, 16);
+        assertThat(stored).isPresent();
+
+        step(TestMemberViews.running(FRA, WEB, 2), 1, 17);
+        assertThat(stored).isEmpty();
+    }
+
     private void refuseAndLeave() {
         step(TestMemberViews.refusing(FRA, WEB, 0, "quota"), 2, 0);
         step(TestMemberViews.ready(FRA), 0, 20);
