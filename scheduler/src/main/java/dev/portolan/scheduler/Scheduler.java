@@ -81,14 +81,14 @@ public final class Scheduler implements PlacementDecider {
         FleetView view = first.ranking().context().view();
         PlacementRequest request = first.ranking().context().request();
         PlacementRequest relaxed =
-                request.workload().ref().isCronJob()
-                                && request.current()
-                                        .filter(current ->
-                                                isBeingPreempted(current) || isRefused(current))
-                                        .isEmpty()
-                        ? request.withFreedByPreemption(reservations(view))
-                        : request.withCurrent(
-                                request.current().map(current -> withoutOldRefusals(current, now)));
+                request.withCurrent(
+                        request.current().map(current -> withoutOldRefusals(current, now)));
+        if (request.workload().ref().isCronJob()
+                && request.current()
+                        .filter(current -> isBeingPreempted(current) || isRefused(current))
+                        .isEmpty()) {
+            relaxed = relaxed.withFreedByPreemption(reservations(view));
+        }
         if (!request.freedByPreemption().isEmpty() || relaxed.equals(request)) {
             return first;
         }

@@ -182,7 +182,7 @@ record App(
                 .replaceAll(
                         "nodeName: (\\S+),",
                         "nodeSelector: {kubernetes.io/hostname: $1}, tolerations: [{key:"
-                            + " special}],");
+                                + " special}],");
     }
 
     private String pod(String podName, String priority) {

@@ -46,7 +46,13 @@ final class PodLedger {
     }
 
     private void log(String change, Pod pod) {
-        LOG.info("event=pod-{} side={} pod={} node={} image={}", change, side, pod.getMetadata().getName(), pod.getSpec().getNodeName(), imageOf(pod));
+        LOG.info(
+                "event=pod-{} side={} pod={} node={} image={}",
+                change,
+                side,
+                pod.getMetadata().getName(),
+                pod.getSpec().getNodeName(),
+                imageOf(pod));
     }
 
     /** Forgets which pods have stopped. */

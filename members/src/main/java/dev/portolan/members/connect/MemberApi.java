@@ -56,6 +56,18 @@ public final class MemberApi {
             return code >= 200 && code < 300;
         }
 
+        /**
+         * Classifies a response that is no success. A webhook that fails closed refuses with a 500.
+         */
+        MemberException.Reason failure() {
+            if (code == 408
+                    || code == 429
+                    || (code >= 500 && !message().contains("failed calling webhook"))) {
+                return MemberException.Reason.SERVER_ERROR;
+            }
+            return code == 422 ? MemberException.Reason.INVALID : MemberException.Reason.REFUSED;
+        }
+
         /** Returns the server's error message with the HTTP status code. */
         public String message() {
             String message = body.text("message");
@@ -103,11 +115,12 @@ public final class MemberApi {
      * Returns the body of a successful response.
      *
      * @param action names the request in the error, such as {@code read secrets/x}
-     * @throws MemberException REFUSED, with the server's message, for any other response
+     * @throws MemberException with the server's message, for any other response
      */
     public Document requireSuccess(String action, Response response) {
         if (!response.isSuccess()) {
-            throw MemberException.refused(member, action + ": " + response.message());
+            throw new MemberException(
+                    member, response.failure(), action + ": " + response.message());
         }
         return response.body();
     }
@@ -174,9 +187,7 @@ public final class MemberApi {
     MemberException refused(String action, Response response) {
         return new MemberException(
                 member,
-                response.code() == 422
-                        ? MemberException.Reason.INVALID
-                        : MemberException.Reason.REFUSED,
+                response.failure(),
                 action + ": " + RemediationHints.withHint(response.code(), response.message()));
     }
 

@@ -157,6 +157,28 @@ class MemberConnectionIT {
     }
 
     @Test
+    void anOverloadedMemberHasNotRefused() {
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/apis", "{'kind': 'APIGroupList'}");
+        documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
+        Document pod = Document.wrap(ObjectSkeleton.of("v1", "Pod", Namespace.SYSTEM, "web"));
+
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            for (int code : List.of(403, 429, 500, 504)) {
+                otherCode = code;
+                assertThatThrownBy(() ->
+                                connection.apply(
+                                        pod, new Term(1), MemberConnection.WriteGuard.NONE))
+                        .extracting(e -> ((MemberException) e).reason())
+                        .isEqualTo(
+                                code == 403
+                                        ? MemberException.Reason.REFUSED
+                                        : MemberException.Reason.SERVER_ERROR);
+            }
+        }
+    }
+
+    @Test
     void anImportDoesNotCreateItsNamespace() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put("/apis", "{'kind': 'APIGroupList'}");

@@ -5,6 +5,10 @@ public final class MemberException extends RuntimeException {
     public enum Reason {
         /** The request timed out, the connection failed, or the member is unknown. */
         UNREACHABLE,
+        /**
+         * The member's API server was overloaded or failed. A write may still have taken effect.
+         */
+        SERVER_ERROR,
         /** The member's API server refused the object; the message says why. */
         REFUSED,
         /** The member's API server found the object or its change invalid (HTTP 422). */

@@ -66,8 +66,14 @@ public final class CronJobMoveRule {
                                 .endsWith("-" + Instant.parse(lastRun(copy)).getEpochSecond() / 60)
                         && job.path("completions").asInt(job.path("parallelism").asInt(1)) == 1
                         && !template.at("spec", "suspend").asBoolean()
+                        && !copy.text("spec", "schedule").contains("@every")
                         && !copy.has("spec", "startingDeadlineSeconds");
         return isMovable ? withLastRun(template, secondBefore(lastRun(copy))) : template;
+    }
+
+    /** Undoes {@link #withRunDue} for as long as the run has a copy in which it may start. */
+    public static Document withRunTaken(Document template, Document copy) {
+        return hasGivenUpRun(copy, template) ? withLastRun(template, lastRun(copy)) : template;
     }
 
     /**

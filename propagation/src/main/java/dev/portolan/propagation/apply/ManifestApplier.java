@@ -73,7 +73,7 @@ public record ManifestApplier(
             case NOT_OWNED -> CopyProblem.Reason.AlreadyExists;
             case PAUSED -> CopyProblem.Reason.Waiting;
             case REFUSED -> CopyProblem.Reason.Refused;
-            case UNREACHABLE, FENCED -> CopyProblem.Reason.WriteFailed;
+            case UNREACHABLE, SERVER_ERROR, FENCED -> CopyProblem.Reason.WriteFailed;
         };
     }
 

@@ -85,7 +85,8 @@ record PodRefusalStatus(
                                     refused.message(),
                                     PodRefusal.GRACE_PERIOD))
                     .or(() -> report.flatMap(found -> ofUnschedulable(found, stored)))
-                    .or(() -> stored.filter(past -> !isOutrun(past, report)).flatMap(this::remember));
+                    .or(() ->
+                            stored.filter(past -> !isOutrun(past, report)).flatMap(this::remember));
         } catch (OverrideFailure | DocumentException _) {
             return stored; // Propagation reports a template that cannot be read.
         }
@@ -219,12 +220,13 @@ record PodRefusalStatus(
     }
 
     /**
-     * Returns true if the member has more replicas than it had accepted. The ready pods of an update
-     * that needs spare room do not show that, because they were all ready at the refusal.
+     * Returns true if the member has more replicas than it had accepted. The ready pods of an
+     * update that needs spare room do not show that, because they were all ready at the refusal.
      */
     private boolean isOutrun(PodRefusal past, Optional<WorkloadReport> report) {
         return share > past.accepted()
-                || (report.map(WorkloadReport::ready).orElse(0) > past.accepted() && !updateNeedsTheRoom());
+                || (report.map(WorkloadReport::ready).orElse(0) > past.accepted()
+                        && !updateNeedsTheRoom());
     }
 
     /**

@@ -218,14 +218,23 @@ final class TemplateStatusPlanner {
         return next.map(changed -> Write.replace(desired.template(), changed));
     }
 
+    /**
+     * A run is due only while a Ready member that it leaves refuses it, and once that copy is gone.
+     */
     private Document withRefusedRunDue(Document cronJob, StatusAggregationInput input) {
-        return snapshot.placementOf(input.desired().key()).stream()
+        ResourceKey key = input.desired().key();
+        Document taken =
+                views.values().stream()
+                        .flatMap(view -> Stream.ofNullable(view.managedObjects().get(key)))
+                        .reduce(cronJob, CronJobMoveRule::withRunTaken);
+        return snapshot.placementOf(key).stream()
                 .flatMap(placement -> refusals(placement, input.desired()).entrySet().stream())
                 .filter(entry ->
-                        entry.getValue().retryAt().isEmpty()
+                        !input.desired().shares().containsKey(entry.getKey())
+                                && entry.getValue().retryAt().isEmpty()
                                 && !now.isBefore(entry.getValue().movesAt()))
                 .flatMap(entry -> Stream.ofNullable(input.copies().get(entry.getKey())))
-                .reduce(cronJob, CronJobMoveRule::withRunDue);
+                .reduce(taken, CronJobMoveRule::withRunDue);
     }
 
     /**

@@ -18,6 +18,7 @@ import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.apply.RemovalGate;
+import dev.portolan.propagation.apply.RollingUpdate;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.BlockingPod;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -168,15 +169,27 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
             if (leader.views().view(member).health().ready().orElse(true)
                     && snapshot.controls().allowsWrites(key.object(), member)) {
                 Optional<WorkloadReport> report = reportOf(member, key.object());
-                if (member.compareTo(key.member()) < 0
-                        && report.flatMap(WorkloadReport::surplus).isPresent()) {
+                boolean goesFirst =
+                        report.flatMap(WorkloadReport::surplus).isPresent()
+                                ? member.compareTo(key.member()) < 0
+                                : mayStopPods(member, key.object());
+                if (goesFirst) {
                     return false;
                 }
                 wanted += desired.shares().getOrDefault(member, 0);
-                ready += report.map(WorkloadReport::confirmedReady).orElse(0);
+                ready +=
+                        report.map(found -> Math.min(found.available(), found.confirmedReady()))
+                                .orElse(0);
             }
         }
         return ready >= wanted && ready > 1;
+    }
+
+    private boolean mayStopPods(ClusterName member, ResourceKey key) {
+        Document copy = leader.views().view(member).managedObjects().get(key);
+        return copy != null
+                && RollingUpdate.mayHaveOldPods(key.type(), copy)
+                && RollingUpdate.allowanceOf(key.type(), copy) > 0;
     }
 
     private Optional<WorkloadReport> reportOf(ClusterName member, ResourceKey key) {

@@ -82,12 +82,22 @@ final class CronJobMoveRuleTest {
     @ValueSource(
             strings = {
                 "'suspend': true",
+                "'schedule': '@every 1h'",
                 "'startingDeadlineSeconds': 5",
                 "'jobTemplate': {'spec': {'completions': 2}}"
             })
     void aRunThatCouldBeLostOrRepeatedStays(String spec) {
         Document copy = cronJob(spec, "10:00:00", RUN_AT_TEN);
         assertThat(CronJobMoveRule.withRunDue(copy, copy)).isEqualTo(copy);
+    }
+
+    @Test
+    void onlyTheCopyThatHasADueRunTakesItBack() {
+        Document copy = cronJob("", "10:00:00", RUN_AT_TEN);
+        Document due = CronJobMoveRule.withRunDue(copy, copy);
+
+        assertThat(CronJobMoveRule.withRunTaken(due, copy)).isEqualTo(copy);
+        assertThat(CronJobMoveRule.withRunTaken(due, cronJob("", "09:00:00", ""))).isEqualTo(due);
     }
 
     @Test

@@ -176,7 +176,8 @@ final class PodFit {
     /** Returns the resources that other workloads have reserved on a cluster but do not use yet. */
     private ResourceVector pendingOfOthers(int cluster) {
         ResourceVector pending = claims.get(cluster).pending();
-        OwnResources ownOnCluster = pending.pods() == 0 ? null : ownResources.get(cluster);
+        OwnResources ownOnCluster =
+                pending.equals(ResourceVector.ZERO) ? null : ownResources.get(cluster);
         return ownOnCluster == null ? pending : excludingOwn(pending, ownOnCluster.pending());
     }
 

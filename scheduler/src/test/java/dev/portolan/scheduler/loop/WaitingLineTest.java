@@ -124,6 +124,24 @@ final class WaitingLineTest {
         assertThat(harness.replicasByCluster("nightly-cronjob")).containsOnlyKeys("fra");
     }
 
+    @Test
+    void aCronJobTriesAMemberThatHasRefusedItLongAgo() {
+        finish("a").apply(nightly());
+        Document placement = harness.stored("Placement", "nightly-cronjob").orElseThrow().content();
+        harness.apply(
+                with(
+                        placement,
+                        "/status",
+                        "{'clusters': [{'cluster': 'fra', 'refusal': {'since':"
+                            + " '2026-01-01T00:00:00Z', 'retryAt': '2026-01-01T00:05:00Z'}}]}"));
+        harness.with(member("lon", 1)).advanceTime(Duration.ofHours(1));
+        assertThat(harness.replicasByCluster("nightly-cronjob")).containsOnlyKeys("lon");
+
+        harness.delete(member("lon", 1).document()).advanceTime(Duration.ofMinutes(10));
+
+        assertThat(harness.replicasByCluster("nightly-cronjob")).containsOnlyKeys("fra");
+    }
+
     private static Document nightly() {
         Document job = job("nightly", 1);
         return job.edit(root ->

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.CopyProblem;
