@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +49,8 @@ import java.util.Map;
 class OneBigClusterIT {
     private static final List<List<Integer>> ONE_NODE_EACH =
             List.of(List.of(0), List.of(0), List.of(0));
+    private static final String LARGE_DEVICE =
+            "resourceClaims: [{name: gpu, resourceClaimTemplateName: large}],";
 
     @TempDir private static Path directory;
     @AutoClose private static OneClusterOracle oracle;
@@ -190,7 +193,7 @@ class OneBigClusterIT {
         oracle.eventually(side -> assertThat(side.pods().ready("low")).isEqualTo(2));
     }
 
-    @Test
+    @RepeatedTest(3)
     void anUpdateThatMayStopNoPodUsesTheRoomOfAnotherMember() {
         oracle.reset(List.of(List.of(2), List.of(1), List.of(0)));
         oracle.prefer("alpha", "beta");
@@ -372,7 +375,11 @@ class OneBigClusterIT {
         oracle.prefer("alpha");
         oracle.eventually(_ -> assertThat(suspensions("alpha")).containsExactly(false));
         oracle.awaitStandstill();
-        oracle.check(side -> assertThat(side.pods().ready("tick")).isEqualTo(2));
+        assertThat(oracle.federated().clusters())
+                .flatMap(ControlPlane::pods)
+                .map(pod -> pod.getMetadata().getLabels().get("job-name"))
+                .hasSizeGreaterThan(1)
+                .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -390,13 +397,11 @@ class OneBigClusterIT {
 
     @Test
     void claimsGoWhereTheirSelectorsFindFreeDevices() {
-
         oracle.reset(ONE_NODE_EACH);
         oracle.prefer("alpha", "beta", "gamma");
 
-        String claim = "resourceClaims: [{name: gpu, resourceClaimTemplateName: large}],";
-        App first = App.of("Deployment", "first", 3).withFields(claim, "");
-        App second = App.of("Deployment", "second", 2).withFields(claim, "");
+        App first = App.of("Deployment", "first", 3).withFields(LARGE_DEVICE, "");
+        App second = App.of("Deployment", "second", 2).withFields(LARGE_DEVICE, "");
 
         rollOut(first);
         oracle.apply(second.manifest());
@@ -406,6 +411,31 @@ class OneBigClusterIT {
 
         rollOut(first.withReplicas(2));
         oracle.eventually(second::assertRolledOut);
+    }
+
+    @Test
+    void podsStayWhileTheirDeviceDriverRestarts() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("beta", "gamma");
+        App web = App.of("Deployment", "web", 2).withFields(LARGE_DEVICE, "");
+        rollOut(web);
+        oracle.startRound();
+
+        oracle.member("beta")
+                .client()
+                .raw("/apis/resource.k8s.io/v1/resourceslices/beta", "DELETE", Map.of());
+        try {
+            oracle.eventually(_ ->
+                    assertThat(oracle.control().members())
+                            .anyMatch(member ->
+                                    member.status().devices().orElseThrow().drivers().isEmpty()));
+            oracle.awaitStandstill();
+        } finally {
+            oracle.addDevices("beta", "80Gi");
+        }
+
+        assertThat(oracle.decisions(web)).isOne();
+        assertThat(oracle.federated().pods().stopped("web")).isEmpty();
     }
 
     @Test
@@ -428,33 +458,7 @@ class OneBigClusterIT {
     void aJobSetRunsOnceWhereAllItsPartsFit() throws IOException {
         oracle.reset(List.of(List.of(3, 1), List.of(2, 2), List.of(4)));
         oracle.prefer("alpha", "beta");
-        oracle.control()
-                .apply(
-                        Namespace.NONE,
-                        Files.readString(ShippedInterpretersTest.FILE)
-                                + """
-                                ---
-                                apiVersion: apiextensions.k8s.io/v1
-                                kind: CustomResourceDefinition
-                                metadata: {name: jobsets.jobset.x-k8s.io}
-                                spec: {group: jobset.x-k8s.io, scope: Namespaced, names: {kind: JobSet, plural: jobsets}, versions: [
-                                  {name: v1alpha2, served: true, storage: true, subresources: {status: {}},
-                                   schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}
-                                """);
-        oracle.control()
-                .apply(
-                        Namespace.of("default"),
-                        """
-                        apiVersion: jobset.x-k8s.io/v1alpha2
-                        kind: JobSet
-                        metadata: {name: train}
-                        spec: {replicatedJobs: [%1$s, %1$s]}
-                        """
-                                .formatted(
-                                        "{template: {spec: {template: {spec: {containers:"
-                                                + " [{resources: {limits: {example.com/gpu:"
-                                                + " 2}}}]}}}}}"));
-        String path = "/apis/jobset.x-k8s.io/v1alpha2/namespaces/default/jobsets/train";
+        String path = applyJobSet("train");
         var beta = oracle.member("beta").client();
         oracle.eventually(_ -> assertThat(beta.raw(path)).isNotNull());
         oracle.awaitStandstill();
@@ -476,6 +480,35 @@ class OneBigClusterIT {
         assertThat(List.of(beta, oracle.federated().api()))
                 .allSatisfy(api -> assertThat(api.raw(path)).contains("Completed"));
         assertThat(oracle.member("gamma").client().raw(path)).isNull();
+    }
+
+    @Test
+    void aJobSetThatItsTtlDeletesInTheMemberDoesNotRunAgain() throws IOException {
+        oracle.reset(List.of(List.of(4), List.of(4), List.of(0)));
+        oracle.prefer("alpha", "beta");
+        String path = applyJobSet("brief");
+        ControlPlane alpha = oracle.member("alpha");
+        oracle.eventually(_ -> assertThat(alpha.client().raw(path)).isNotNull());
+        alpha.apply(
+                """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: brief, namespace: default, labels: {app: brief}, ownerReferences: [
+                  {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, name: brief, uid: %s, controller: true}]}
+                spec: {containers: [{name: main, image: app}]}
+                """
+                        .formatted(Document.parse(alpha.client().raw(path)).uid()));
+        oracle.eventually(
+                _ -> assertThat(oracle.federated().api().raw(path)).contains("started alpha"));
+
+        alpha.client().raw(path, "DELETE", Map.of());
+        alpha.client().pods().inNamespace("default").delete();
+
+        oracle.eventually(
+                _ -> assertThat(oracle.federated().api().raw(path)).contains("finished alpha"));
+        oracle.awaitStandstill();
+        assertThat(oracle.federated().clusters())
+                .allMatch(member -> member.client().raw(path) == null);
     }
 
     @ParameterizedTest
@@ -513,6 +546,38 @@ class OneBigClusterIT {
         } finally {
             results.append(List.of(kind, seed, outcome, commit));
         }
+    }
+
+    /** Applies a JobSet with two pods of two GPUs each, and returns its path. */
+    private static String applyJobSet(String name) throws IOException {
+        oracle.control()
+                .apply(
+                        Namespace.NONE,
+                        Files.readString(ShippedInterpretersTest.FILE)
+                                + """
+                                ---
+                                apiVersion: apiextensions.k8s.io/v1
+                                kind: CustomResourceDefinition
+                                metadata: {name: jobsets.jobset.x-k8s.io}
+                                spec: {group: jobset.x-k8s.io, scope: Namespaced, names: {kind: JobSet, plural: jobsets}, versions: [
+                                  {name: v1alpha2, served: true, storage: true, subresources: {status: {}},
+                                   schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}
+                                """);
+        oracle.control()
+                .apply(
+                        Namespace.of("default"),
+                        """
+                        apiVersion: jobset.x-k8s.io/v1alpha2
+                        kind: JobSet
+                        metadata: {name: %2$s}
+                        spec: {replicatedJobs: [%1$s, %1$s]}
+                        """
+                                .formatted(
+                                        "{template: {spec: {template: {spec: {containers:"
+                                                + " [{resources: {limits: {example.com/gpu:"
+                                                + " 2}}}]}}}}}",
+                                        name));
+        return "/apis/jobset.x-k8s.io/v1alpha2/namespaces/default/jobsets/" + name;
     }
 
     private static void startWith(List<List<Integer>> gpus, App app) {

@@ -86,7 +86,9 @@ record PodRefusalStatus(
                                     PodRefusal.GRACE_PERIOD))
                     .or(() -> report.flatMap(found -> ofUnschedulable(found, stored)))
                     .or(() ->
-                            stored.filter(past -> !isOutrun(past, report)).flatMap(this::remember));
+                            stored.map(this::untilTheUpdateEnds)
+                                    .filter(past -> !isOutrun(past, report))
+                                    .flatMap(this::remember));
         } catch (OverrideFailure | DocumentException _) {
             return stored; // Propagation reports a template that cannot be read.
         }
@@ -217,6 +219,16 @@ record PodRefusalStatus(
                 .movesAt(movesAt)
                 .stalled(false)
                 .build();
+    }
+
+    /**
+     * The extra pod of an update still looks stuck for a moment after a replica has made way. Once
+     * it starts, the member keeps its share, but needs that room for the next extra pod.
+     */
+    private PodRefusal untilTheUpdateEnds(PodRefusal past) {
+        return past.retryAt().isEmpty() && share == past.accepted() + 1 && updateNeedsTheRoom()
+                ? past.with().accepted(share).movesAt(now).nodes(0).build()
+                : past;
     }
 
     /**

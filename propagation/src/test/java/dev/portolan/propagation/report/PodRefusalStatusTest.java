@@ -25,6 +25,7 @@ import dev.portolan.propagation.observe.WorkloadReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 import java.util.List;
@@ -164,9 +165,14 @@ final class PodRefusalStatusTest {
         assertThat(stored).isEmpty();
     }
 
-    @Test
-    void aReplicaThatHasMadeWayReturnsOnlyAfterTheUpdate() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplicaThatHasMadeWayReturnsOnlyAfterTheUpdate(boolean seesPodStillPending) {
         step(pending(2, false), 2, 0);
+        if (seesPodStillPending) {
+            MemberView view = pending(1, false);
+            step(view.withWorkloads(Map.of(WEB, view.workloads().get(WEB).withDesired(1))), 1, 16);
+        }
         Document updating = template.edit(root -> root.withObject("/status").put("replicas", 2));
 
         step(TestMemberViews.running(FRA, WEB, 2).withManagedObjects(Map.of(WEB, updating)), 1, 16);
