@@ -75,24 +75,31 @@ public final class Scheduler implements PlacementDecider {
 
     /**
      * Tries the members that have refused the pods a while ago, though never at a victim's cost. A
-     * CronJob may also go to a full member, where its runs wait as on one cluster.
+     * CronJob first tries a full member, where its runs wait as on one cluster.
      */
     private QuotaSearch.Attempt withLastResorts(QuotaSearch.Attempt first, Instant now) {
         FleetView view = first.ranking().context().view();
         PlacementRequest request = first.ranking().context().request();
-        PlacementRequest relaxed =
-                request.withCurrent(
-                        request.current().map(current -> withoutOldRefusals(current, now)));
+        if (!request.freedByPreemption().isEmpty()) {
+            return first;
+        }
+        QuotaSearch.Attempt best = first;
+        PlacementRequest relaxed = request;
         if (request.workload().ref().isCronJob()
                 && request.current()
                         .filter(current -> isBeingPreempted(current) || isRefused(current))
                         .isEmpty()) {
-            relaxed = relaxed.withFreedByPreemption(reservations(view));
+            relaxed = request.withFreedByPreemption(reservations(view));
+            best = betterOf(best, attempt(view, relaxed, now));
         }
-        if (!request.freedByPreemption().isEmpty() || relaxed.equals(request)) {
-            return first;
-        }
-        QuotaSearch.Attempt second = attempt(view, relaxed, now);
+        PlacementRequest retrying =
+                relaxed.withCurrent(
+                        request.current().map(current -> withoutOldRefusals(current, now)));
+        return retrying.equals(relaxed) ? best : betterOf(best, attempt(view, retrying, now));
+    }
+
+    private static QuotaSearch.Attempt betterOf(
+            QuotaSearch.Attempt first, QuotaSearch.Attempt second) {
         return withoutPlace(second) < withoutPlace(first) ? second : first;
     }
 

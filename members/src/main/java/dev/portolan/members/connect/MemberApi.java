@@ -57,12 +57,13 @@ public final class MemberApi {
         }
 
         /**
-         * Classifies a response that is no success. A webhook that fails closed refuses with a 500.
+         * Classifies a response that is no success. An admission webhook may refuse with any code.
          */
         MemberException.Reason failure() {
-            if (code == 408
-                    || code == 429
-                    || (code >= 500 && !message().contains("failed calling webhook"))) {
+            boolean isAdmission =
+                    message().contains("failed calling webhook")
+                            || message().contains("admission webhook");
+            if ((code == 408 || code == 429 || code >= 500) && !isAdmission) {
                 return MemberException.Reason.SERVER_ERROR;
             }
             return code == 422 ? MemberException.Reason.INVALID : MemberException.Reason.REFUSED;

@@ -73,7 +73,15 @@ public final class CronJobMoveRule {
 
     /** Undoes {@link #withRunDue} for as long as the run has a copy in which it may start. */
     public static Document withRunTaken(Document template, Document copy) {
-        return hasGivenUpRun(copy, template) ? withLastRun(template, lastRun(copy)) : template;
+        return hasGivenUpRun(copy, template) ? withNoRunDue(template) : template;
+    }
+
+    /** Undoes {@link #withRunDue}, as when it is unknown whether the run has started. */
+    public static Document withNoRunDue(Document template) {
+        String last = lastRun(template);
+        return last.endsWith(":59Z")
+                ? withLastRun(template, Instant.parse(last).plusSeconds(1).toString())
+                : template;
     }
 
     /**

@@ -176,7 +176,10 @@ public final class NamespaceRemover implements Reconciler<CopyKey> {
                                 + occupant.get().key().name());
             }
         } catch (MemberException e) {
-            if (e.reason() != MemberException.Reason.REFUSED) {
+            boolean hasLasted =
+                    e.reason() == MemberException.Reason.SERVER_ERROR
+                            && waited.compareTo(PATIENCE) > 0;
+            if (e.reason() != MemberException.Reason.REFUSED && !hasLasted) {
                 throw e;
             }
             retain(key, "a request has failed in " + e.getMessage());

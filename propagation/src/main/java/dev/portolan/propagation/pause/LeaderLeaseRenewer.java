@@ -152,7 +152,8 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
             }
         } catch (MemberException e) {
             sightings.recordFailure(member);
-            if (e.reason() == MemberException.Reason.REFUSED) {
+            if (e.reason() == MemberException.Reason.REFUSED
+                    || e.reason() == MemberException.Reason.SERVER_ERROR) {
                 leader.recordOnMember(
                         member,
                         EventSink.Severity.Warning,

@@ -223,10 +223,13 @@ record PodRefusalStatus(
 
     /**
      * The extra pod of an update still looks stuck for a moment after a replica has made way. Once
-     * it starts, the member keeps its share, but needs that room for the next extra pod.
+     * it starts, a full member keeps its share, but needs that room for the next extra pod.
      */
     private PodRefusal untilTheUpdateEnds(PodRefusal past) {
-        return past.retryAt().isEmpty() && share == past.accepted() + 1 && updateNeedsTheRoom()
+        return past.retryAt().isEmpty()
+                        && share == past.accepted() + 1
+                        && updateNeedsTheRoom()
+                        && pod().nodesWithRoom(nodes()) == 0
                 ? past.with().accepted(share).movesAt(now).nodes(0).build()
                 : past;
     }

@@ -223,15 +223,25 @@ final class TemplateStatusPlanner {
      */
     private Document withRefusedRunDue(Document cronJob, StatusAggregationInput input) {
         ResourceKey key = input.desired().key();
+        Map<ClusterName, PodRefusal> ongoing =
+                Maps.filterValues(
+                        snapshot.placementOf(key)
+                                .map(placement -> refusals(placement, input.desired()))
+                                .orElse(Map.of()),
+                        refusal -> refusal.retryAt().isEmpty());
+        boolean isUnknown =
+                ongoing.keySet().stream()
+                        .anyMatch(name ->
+                                !snapshot.members().find(name).orElseThrow().cluster().isReady());
         Document taken =
                 views.values().stream()
                         .flatMap(view -> Stream.ofNullable(view.managedObjects().get(key)))
-                        .reduce(cronJob, CronJobMoveRule::withRunTaken);
-        return snapshot.placementOf(key).stream()
-                .flatMap(placement -> refusals(placement, input.desired()).entrySet().stream())
+                        .reduce(
+                                isUnknown ? CronJobMoveRule.withNoRunDue(cronJob) : cronJob,
+                                CronJobMoveRule::withRunTaken);
+        return ongoing.entrySet().stream()
                 .filter(entry ->
                         !input.desired().shares().containsKey(entry.getKey())
-                                && entry.getValue().retryAt().isEmpty()
                                 && !now.isBefore(entry.getValue().movesAt()))
                 .flatMap(entry -> Stream.ofNullable(input.copies().get(entry.getKey())))
                 .reduce(taken, CronJobMoveRule::withRunDue);

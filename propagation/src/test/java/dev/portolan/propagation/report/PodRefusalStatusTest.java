@@ -168,6 +168,7 @@ final class PodRefusalStatusTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aReplicaThatHasMadeWayReturnsOnlyAfterTheUpdate(boolean seesPodStillPending) {
+        member = aCluster("fra").withNodes(1, 1, 8);
         step(pending(2, false), 2, 0);
         if (seesPodStillPending) {
             MemberView view = pending(1, false);
@@ -178,7 +179,18 @@ final class PodRefusalStatusTest {
         step(TestMemberViews.running(FRA, WEB, 2).withManagedObjects(Map.of(WEB, updating)), 1, 16);
         assertThat(stored).isPresent();
 
-        step(TestMemberViews.running(FRA, WEB, 2), 1, 17);
+        member = aCluster("fra").withNodes(1, 4, 8);
+        step(TestMemberViews.running(FRA, WEB, 1), 1, 17);
+        assertThat(stored).isEmpty();
+    }
+
+    @Test
+    void aSurgePodThatGetsANewNodeLeavesNoRefusal() {
+        step(pending(2, false), 2, 0);
+        Document updating = template.edit(root -> root.withObject("/status").put("replicas", 3));
+
+        step(TestMemberViews.running(FRA, WEB, 2).withManagedObjects(Map.of(WEB, updating)), 2, 1);
+
         assertThat(stored).isEmpty();
     }
 

@@ -142,6 +142,22 @@ final class WaitingLineTest {
         assertThat(harness.replicasByCluster("nightly-cronjob")).containsOnlyKeys("fra");
     }
 
+    @Test
+    void aCronJobPrefersAFullMemberToOneThatHasRefusedIt() {
+        harness.with(member("lon", 9)).apply(nightly());
+        Document placement = harness.stored("Placement", "nightly-cronjob").orElseThrow().content();
+
+        harness.apply(
+                with(
+                        placement,
+                        "/status",
+                        "{'clusters': [{'cluster': 'lon', 'refusal': {'since':"
+                            + " '2026-01-01T00:00:00Z', 'retryAt': '2026-01-01T00:00:15Z'}}]}"));
+
+        assertThat(harness.advanceTime(Duration.ofHours(1)).replicasByCluster("nightly-cronjob"))
+                .containsOnlyKeys("fra");
+    }
+
     private static Document nightly() {
         Document job = job("nightly", 1);
         return job.edit(root ->
