@@ -29,7 +29,7 @@ enum PlantedBug {
             "ClaimRetention.forbidsDelete(key, copy, context)",
             "false"),
     A_ROLLBACK_IS_A_SCALE_DOWN("propagation", "apply/WhenScaledRule", "&& !mayRollBack(live)", ""),
-    A_MOVE_STOPS_FIRST("propagation", "apply/WorkloadMoveRule", "current <= share ||", "true ||"),
+    A_MOVE_STOPS_FIRST("propagation", "apply/WorkloadMoveRule", "current <= share", "true"),
     A_RESTORE_DOES_NOT_PAUSE(
             "control/store", "state/RestoredState", "pausedObjects(backup)", "backup.objects()"),
     A_ROLLBACK_GOES_UNNOTICED(
