@@ -63,10 +63,14 @@ public final class MemberApi {
             boolean isAdmission =
                     message().contains("failed calling webhook")
                             || message().contains("admission webhook");
-            if ((code == 408 || code == 429 || code >= 500) && !isAdmission) {
+            if (isTransient() && !isAdmission) {
                 return MemberException.Reason.SERVER_ERROR;
             }
             return code == 422 ? MemberException.Reason.INVALID : MemberException.Reason.REFUSED;
+        }
+
+        boolean isTransient() {
+            return code == 408 || code == 429 || code >= 500;
         }
 
         /** Returns the server's error message with the HTTP status code. */

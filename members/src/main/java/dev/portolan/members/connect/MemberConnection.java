@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -296,7 +295,7 @@ public final class MemberConnection implements AutoCloseable {
         String query = "?dryRun=All&force=true&fieldManager=" + ManagedMetadata.FIELD_MANAGER;
         MemberApi.Response response =
                 api.send("PATCH", path + query, "application/apply-patch+yaml", object);
-        if (response.code() >= 500 || Set.of(408, 409, 429).contains(response.code())) {
+        if (response.isTransient() || response.code() == 409) {
             throw MemberException.unreachable(member(), response.message());
         }
         return !response.isSuccess();

@@ -94,11 +94,15 @@ record PodRefusalStatus(
         }
     }
 
-    /** Portolan creates a bare Pod itself, so it is the one that admission answers. */
+    /**
+     * Portolan creates a bare Pod itself, so it is the one that admission answers. A truncated list
+     * may hide a Pod that runs.
+     */
     private Optional<WorkloadReport.Refused> ofBarePod() {
         return Optional.of(desired.key())
                 .filter(key ->
                         key.type().equals(ResourceType.PODS) && !view.workloads().containsKey(key))
+                .filter(key -> !view.truncatedNamespaces().contains(key.namespace()))
                 .map(view.problems()::get)
                 .filter(problem ->
                         problem.reason() == CopyProblem.Reason.Refused
