@@ -2,10 +2,12 @@ package dev.portolan.daemon.onecluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 
 import dev.portolan.model.placement.ClusterReplicas;
@@ -14,8 +16,10 @@ import dev.portolan.model.policy.ReplicaRule;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +27,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Rounds of arrivals, good and bad updates, scaling, drained and lost nodes, and finished Jobs,
- * among constrained workloads that need more than there is. After each, the real schedulers must
- * refuse a further pod of every workload that lacks one. A pod may be lost only with its node, to a
- * higher priority, or as its strategy allows. No run repeats, and no replica swings.
+ * Rounds of arrivals, good and bad updates, scaling, drained and lost nodes, failed pods and
+ * finished Jobs, among constrained workloads that need more than there is. After each, the real
+ * schedulers must refuse a further pod of every workload that lacks one. A pod may be lost only
+ * with its node, to a higher priority that lacks room, or as its strategy allows. No run repeats,
+ * and no replica swings.
  */
 final class CapacityHistory {
     private static final int ROUNDS = 4;
+
+    /**
+     * A pod may wait so long although it fits, and as long again for each member that refuses it.
+     */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
     private static final List<String> NODES = RandomApps.NODES;
     private static final List<String> ADMISSION_LABELS =
             List.of(
@@ -50,6 +60,12 @@ final class CapacityHistory {
 
     /** The Jobs that have finished, and the bare Pods that have started. */
     private final Set<String> spent = new HashSet<>();
+
+    /** The last time at which no further pod of a workload had room. */
+    private final Map<String, Instant> lastSatisfied = new HashMap<>();
+
+    private final SetMultimap<String, String> refusingMembers = HashMultimap.create();
+    private final List<String> overdue = new ArrayList<>();
 
     CapacityHistory(OneClusterOracle oracle, long seed) {
         this.oracle = oracle;
@@ -124,6 +140,7 @@ final class CapacityHistory {
     private void playRound() {
         PodLedger pods = oracle.federated().pods();
         Map<String, Integer> floors = new TreeMap<>(Maps.toMap(apps.keySet(), pods::ready));
+        Map<String, Integer> readyBefore = Map.copyOf(floors);
         oracle.startRound();
         Instant start = Instant.now();
         log.add(start + " ready: " + floors);
@@ -140,19 +157,32 @@ final class CapacityHistory {
         apply(arrivals.next());
 
         oracle.awaitStandstill();
+        Instant standstill = Instant.now();
+        apps.keySet().forEach(name -> lastSatisfied.put(name, standstill));
         oracle.eventually(this::assertIsSettled);
+        assertThat(overdue)
+                .as(() -> "the pods that waited too long" + oracle.describePlacements())
+                .isEmpty();
         apps.values().forEach(app -> assertDoesNotSwing(app, start));
         assertThat(Sets.difference(spent, apps.keySet()))
                 .as("the finished runs")
                 .allMatch(name -> pods.ready(name) == 0);
 
-        if (apps.values().stream().anyMatch(app -> !app.priorityClass().isEmpty())) {
+        if (apps.values().stream()
+                .anyMatch(app -> mayPreempt(app, readyBefore.getOrDefault(app.name(), 0)))) {
             floors.keySet().removeIf(name -> apps.get(name).priorityClass().isEmpty());
         }
         floors.forEach((name, floor) ->
                 assertThat(pods.fewestReady(name))
                         .as(() -> "the fewest ready pods of " + name + oracle.describePlacements())
                         .isGreaterThanOrEqualTo(floor));
+    }
+
+    private boolean mayPreempt(App app, int readyBefore) {
+        return !app.priorityClass().isEmpty()
+                && (readyBefore < app.replicas()
+                        || app.kind().equals("DaemonSet")
+                        || !oracle.federated().pods().stopped(app.name()).isEmpty());
     }
 
     private void disturb(Map<String, Integer> floors, Multiset<String> lost) {
@@ -168,6 +198,10 @@ final class CapacityHistory {
             log.add(node + " is lost");
             lost.addAll(oracle.federated().pods().appsOn(node));
             oracle.lose(node);
+        } else if (random.nextInt(4) == 0) {
+            log.add("a pod of " + app.name() + " fails");
+            lost.add(app.name());
+            oracle.fail(app.name());
         } else if (app.finishes()
                 && !app.kind().equals("CronJob")
                 && floors.get(app.name()) == app.replicas()) {
@@ -212,51 +246,71 @@ final class CapacityHistory {
 
     private void assertIsSettled(OneClusterOracle.Side side) {
         Map<ControlPlane, List<Pod>> pods = Maps.toMap(side.clusters(), ControlPlane::pods);
+        List<App> complete = new ArrayList<>();
+        List<String> waiting = new ArrayList<>();
         for (App app : apps.values()) {
             Map<ControlPlane, Long> bound =
-                    Maps.transformValues(
-                            pods,
-                            all ->
-                                    podsOf(app, all)
-                                            .filter(pod -> pod.getSpec().getNodeName() != null)
-                                            .count());
-            long total = bound.values().stream().mapToLong(Long::longValue).sum();
-            boolean waits =
-                    switch (app.kind()) {
-                        case "DaemonSet" -> true;
-                        case "CronJob" ->
-                                total == 0
-                                        && side.api()
-                                                        .batch()
-                                                        .v1()
-                                                        .cronjobs()
-                                                        .inNamespace("default")
-                                                        .withName(app.name())
-                                                        .get()
-                                                        .getStatus()
-                                                        .getLastScheduleTime()
-                                                != null;
-                        // Nothing replaces a bare Pod, and a gang that has started stays together.
-                        case "Job", "Pod" ->
-                                total == 0
-                                        && side.equals(oracle.federated())
-                                        && !spent.contains(app.name())
-                                        && !oracle.placementOf(app)
-                                                .status()
-                                                .refusals()
-                                                .containsKey("turn");
-                        default -> total < app.replicas();
-                    };
-            if (waits) {
-                assertThat(clustersWithoutRequest(app, side))
-                        .map(cluster ->
-                                (!app.kind().equals("DaemonSet") || bound.get(cluster) == 0)
-                                        && cluster.takes(app, app.finishes() ? app.replicas() : 1))
-                        .as("whether each cluster takes a missing pod of %s", app.name())
-                        .doesNotContain(true);
-            } else if (app.rolls() && !app.isBroken()) {
-                app.assertRolledOut(side);
+                    Maps.toMap(pods.keySet(), cluster -> countBound(app, pods.get(cluster)));
+            boolean lacksPod =
+                    lacksPod(app, side, bound.values().stream().mapToLong(Long::longValue).sum());
+            boolean fits =
+                    lacksPod
+                            && clustersWithoutRequest(app, side).stream()
+                                    .filter(cluster ->
+                                            !app.kind().equals("DaemonSet")
+                                                    || bound.get(cluster) == 0)
+                                    .anyMatch(cluster ->
+                                            cluster.takes(
+                                                    app, app.finishes() ? app.replicas() : 1));
+            recordWait(app, fits && side.equals(oracle.federated()));
+            if (fits) {
+                waiting.add(app.name());
+            } else if (!lacksPod && app.rolls() && !app.isBroken()) {
+                complete.add(app);
             }
+        }
+        assertThat(waiting).as("the workloads whose missing pod a cluster takes").isEmpty();
+        complete.forEach(app -> app.assertRolledOut(side));
+    }
+
+    private boolean lacksPod(App app, OneClusterOracle.Side side, long bound) {
+        return switch (app.kind()) {
+            case "DaemonSet" -> true;
+            case "CronJob" ->
+                    bound == 0
+                            && side.api()
+                                            .batch()
+                                            .v1()
+                                            .cronjobs()
+                                            .inNamespace("default")
+                                            .withName(app.name())
+                                            .get()
+                                            .getStatus()
+                                            .getLastScheduleTime()
+                                    != null;
+            // Nothing replaces a bare Pod, and a gang that has started stays together.
+            case "Job", "Pod" ->
+                    bound == 0
+                            && side.equals(oracle.federated())
+                            && !spent.contains(app.name())
+                            && !oracle.placementOf(app).status().refusals().containsKey("turn");
+            default -> bound < app.replicas();
+        };
+    }
+
+    private void recordWait(App app, boolean waits) {
+        Instant now = Instant.now();
+        if (!waits) {
+            lastSatisfied.put(app.name(), now);
+            return;
+        }
+        oracle.placementOf(app).status().clusters().stream()
+                .filter(report -> report.refusal().isPresent())
+                .forEach(report -> refusingMembers.put(app.name(), report.cluster().value()));
+        Duration wait = Duration.between(lastSatisfied.get(app.name()), now);
+        if (wait.compareTo(MAX_WAIT.multipliedBy(1L + refusingMembers.get(app.name()).size()))
+                > 0) {
+            overdue.add(app.name() + " for " + wait + " at " + now);
         }
     }
 
@@ -272,8 +326,13 @@ final class CapacityHistory {
         return clusters;
     }
 
-    private static Stream<Pod> podsOf(App app, List<Pod> pods) {
-        return pods.stream().filter(pod -> PodLedger.appOf(pod).equals(app.name()));
+    private static long countBound(App app, List<Pod> pods) {
+        return pods.stream()
+                .filter(pod -> PodLedger.appOf(pod).equals(app.name()))
+                .filter(pod ->
+                        pod.getSpec().getNodeName() != null
+                                && !pod.getStatus().getPhase().equals("Failed"))
+                .count();
     }
 
     /** One return may have a cause, as when a victim gets its room back. */

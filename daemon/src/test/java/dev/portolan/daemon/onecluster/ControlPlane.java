@@ -135,20 +135,21 @@ spec: {drivers: [{name: ebs.csi.aws.com, nodeID: %1$s, allocatable: {count: 1}}]
         return client.pods().inAnyNamespace().list().getItems();
     }
 
-    /** Lets the running pods of an application succeed. */
-    void finish(String app) {
-        for (Pod pod :
-                client.pods()
-                        .inAnyNamespace()
-                        .withLabel("app", app)
-                        .withField("status.phase", "Running")
-                        .list()
-                        .getItems()) {
-            client.resource(pod)
-                    .subresource("status")
-                    .patch(
-                            PatchContext.of(PatchType.JSON_MERGE),
-                            "{\"status\": {\"phase\": \"Succeeded\", \"conditions\": []}}");
-        }
+    List<Pod> runningPods(String app) {
+        return client.pods()
+                .inAnyNamespace()
+                .withLabel("app", app)
+                .withField("status.phase", "Running")
+                .list()
+                .getItems();
+    }
+
+    /** Ends a pod with the phase {@code Succeeded} or {@code Failed}. */
+    void end(Pod pod, String phase) {
+        client.resource(pod)
+                .subresource("status")
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"status\": {\"phase\": \"%s\", \"conditions\": []}}".formatted(phase));
     }
 }

@@ -353,13 +353,29 @@ class OneBigClusterIT {
         oracle.member("alpha").labelNamespace("admission: policy");
         int minute = Instant.now().plusSeconds(65).atZone(ZoneOffset.UTC).getMinute();
         oracle.apply(
-                App.of("CronJob", "hourly", 1)
+                App.of("CronJob", "hourly", 2)
                         .withFields("hostPID: true,", "")
                         .manifest()
                         .replace("* * * * *", minute + " * * * *"));
 
-        oracle.eventually(side -> assertThat(side.pods().ready("hourly")).isOne());
+        oracle.eventually(side -> assertThat(side.pods().ready("hourly")).isEqualTo(2));
         assertThat(suspensions("alpha")).isEmpty();
+    }
+
+    @Test
+    void theNextRunReplacesARefusedOneThatCannotMove() {
+        oracle.reset(ONE_NODE_EACH);
+        oracle.prefer("alpha", "beta");
+        oracle.member("alpha").labelNamespace("admission: policy");
+        oracle.apply(
+                App.of("CronJob", "tick", 1)
+                        .withFields("hostPID: true,", "")
+                        .manifest()
+                        .replace("Forbid", "Replace, startingDeadlineSeconds: 50"));
+
+        oracle.eventually(_ -> assertThat(suspensions("alpha")).containsExactly(true));
+        oracle.eventually(_ -> assertThat(oracle.member("beta").runningPods("tick")).hasSize(1));
+        oracle.eventually(_ -> assertThat(suspensions("alpha")).isEmpty());
     }
 
     @Test

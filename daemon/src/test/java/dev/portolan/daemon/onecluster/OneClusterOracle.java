@@ -274,7 +274,20 @@ final class OneClusterOracle implements AutoCloseable {
     }
 
     void finish(String app) {
-        clusters().forEach(cluster -> cluster.finish(app));
+        clusters()
+                .forEach(cluster ->
+                        cluster.runningPods(app).forEach(pod -> cluster.end(pod, "Succeeded")));
+    }
+
+    /** Lets one running pod of an application fail on each side. */
+    void fail(String app) {
+        for (Side side : sides) {
+            side.clusters().stream()
+                    .flatMap(cluster ->
+                            cluster.runningPods(app).stream().map(pod -> Map.entry(cluster, pod)))
+                    .findFirst()
+                    .ifPresent(found -> found.getKey().end(found.getValue(), "Failed"));
+        }
     }
 
     /** Returns the number of different assignments that a workload has had, up to ten. */

@@ -75,7 +75,7 @@ final class StandInKubelet implements ResourceEventHandler<Pod>, AutoCloseable {
                             0,
                             "preconditions",
                             Map.of("uid", pod.getMetadata().getUid())));
-        } else if (pod.getStatus().getPhase().equals("Succeeded")) {
+        } else if (Set.of("Succeeded", "Failed").contains(pod.getStatus().getPhase())) {
             stop(pod);
         } else if (admitted.add(pod.getMetadata().getUid())) {
             after(START_TIME, () -> start(pod));

@@ -28,6 +28,7 @@ import java.util.function.Function;
  * @param replicaCounts the replica counts of each workload in all Ready members
  * @param adoption the objects that may be taken over
  * @param controls the controls that every write must pass
+ * @param pods reads what the pods of a copy show
  * @param updates reads the state of a workload's rolling update in each member
  */
 @RecordBuilder
@@ -40,6 +41,7 @@ public record ApplyContext(
         MemberFacts facts,
         AdoptionScope adoption,
         PropagationControls controls,
+        Function<ResourceKey, PodEvidence> pods,
         Function<ResourceKey, Map<ClusterName, UpdateProgress>> updates)
         implements ApplyContextBuilder.With {
     public ApplyContext {

@@ -203,7 +203,8 @@ final class ApplyPlanner {
                 || Set.of(RemovalCause.Reason.Preempted, RemovalCause.Reason.Requested)
                         .contains(delete.cause().reason())
                 || context.controls().isForbidden(key, context.member())
-                || CronJobMoveRule.mayDelete(copy, desired.template().content())) {
+                || CronJobMoveRule.mayDelete(
+                        copy, context.pods().apply(key), desired.template().content())) {
             return Optional.empty();
         }
         // A copy whose deletion is held goes on running.
@@ -362,7 +363,8 @@ final class ApplyPlanner {
                 return CronJobMoveRule.arriving(
                         manifest, live.orElseGet(Document::empty), template);
             }
-            return live.filter(copy -> CronJobMoveRule.maySuspend(copy, template)).isPresent()
+            return live.filter(copy -> CronJobMoveRule.maySuspend(copy, context.pods().apply(key)))
+                            .isPresent()
                     ? CronJobMoveRule.suspended(manifest)
                     : manifest;
         }
@@ -386,7 +388,7 @@ final class ApplyPlanner {
             return true;
         }
         if (!UpdateLimits.recordedOn(copy).isEmpty()) {
-            return RollingUpdate.mayHaveOldPods(key.type(), copy);
+            return RollingUpdate.mayHaveOldPods(key.type(), copy, context.pods().apply(key));
         }
         // Writing limits would undo an edit in the member that is only to be reported.
         return RollingUpdate.hasOldPods(key.type(), copy)

@@ -68,23 +68,11 @@ public record RollingUpdate(int maxUnavailable, int maxSurge) {
     }
 
     /** Returns true if a copy has old pods, or a status that is too old to tell. */
-    public static boolean mayHaveOldPods(ResourceType type, Document copy) {
+    public static boolean mayHaveOldPods(ResourceType type, Document copy, PodEvidence pods) {
         return copy.at("status", "observedGeneration").asLong()
                         < copy.at("metadata", "generation").asLong()
                 || hasOldPods(type, copy)
-                || (type.equals(ResourceType.STATEFUL_SETS) && mayHideOldPod(copy));
-    }
-
-    /**
-     * An updated pod beyond a StatefulSet's ordinals counts in its status, in place of an old one
-     * within them. Under {@code Parallel}, an update does not wait until such a pod has gone.
-     */
-    private static boolean mayHideOldPod(Document copy) {
-        boolean isParallel = copy.text("spec", "podManagementPolicy").equals("Parallel");
-        return copy.at("status", isParallel ? "readyReplicas" : "replicas").asInt()
-                > Math.max(
-                        copy.at("spec", "replicas").asInt(1),
-                        copy.at("status", "updatedReplicas").asInt());
+                || pods.hasOldPod();
     }
 
     private static int resolve(JsonNode amount, int replicas, RoundingMode rounding) {

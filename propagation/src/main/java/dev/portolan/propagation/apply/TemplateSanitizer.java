@@ -84,6 +84,7 @@ public final class TemplateSanitizer {
                                 WholeBudget.ANNOTATION,
                                 UpdateLimits.ANNOTATION,
                                 CustomRun.ANNOTATION,
+                                CronJobMoveRule.DUE_RUN,
                                 ManagedMetadata.CREATED_BY,
                                 ManagedMetadata.MUTATED));
             }

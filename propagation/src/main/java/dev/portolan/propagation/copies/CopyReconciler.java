@@ -272,6 +272,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 view.facts(),
                 member.adoption(),
                 attempt.snapshot().controls(),
+                view::evidenceOf,
                 turn::progressOf);
     }
 

@@ -173,7 +173,7 @@ final class UpdateTurns {
             if (report == null || copy == null) {
                 return new UpdateProgress(0, 0, 0, false, false, false, Optional.empty());
             }
-            boolean isUpdating = RollingUpdate.mayHaveOldPods(key.type(), copy);
+            boolean isUpdating = RollingUpdate.mayHaveOldPods(key.type(), copy, report.evidence());
             int refused =
                     report.refused()
                             .map(refusal -> Math.max(0, report.desired() - refusal.accepted()))

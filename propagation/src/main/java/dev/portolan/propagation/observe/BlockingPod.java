@@ -2,9 +2,11 @@ package dev.portolan.propagation.observe;
 
 import com.google.common.primitives.Ints;
 
+import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.StatefulSetOrdinals;
+import dev.portolan.propagation.apply.PodEvidence;
 
 import java.util.Comparator;
 import java.util.List;
@@ -63,9 +65,18 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
                 .isPresent();
     }
 
+    /** See {@link PodEvidence#hasOldPod}. */
+    static boolean hasOldPod(Document copy, List<Document> pods) {
+        Document unlimited = UpdateLimits.lift(copy);
+        return pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
+    }
+
     private static boolean blocks(Document pod, Document copy) {
-        return !ObjectFields.isReady(pod)
-                && !ObjectFields.isTerminating(pod)
+        return !ObjectFields.isReady(pod) && isOld(pod, copy);
+    }
+
+    private static boolean isOld(Document pod, Document copy) {
+        return !ObjectFields.isTerminating(pod)
                 && !revision(pod).isEmpty()
                 && !revision(pod).equals(copy.text("status", "updateRevision"))
                 && isToBeUpdated(pod, copy);

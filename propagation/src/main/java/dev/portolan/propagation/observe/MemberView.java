@@ -15,6 +15,7 @@ import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.MemberFacts;
+import dev.portolan.propagation.apply.PodEvidence;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -122,6 +123,11 @@ public record MemberView(
                 Set.of(),
                 Set.of(),
                 Map.of());
+    }
+
+    public PodEvidence evidenceOf(ResourceKey workload) {
+        WorkloadReport report = workloads.get(workload);
+        return report == null ? PodEvidence.NONE : report.evidence();
     }
 
     public boolean isReady() {

@@ -27,6 +27,7 @@ import dev.portolan.propagation.apply.ClaimRetention;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.DesiredState;
 import dev.portolan.propagation.apply.MemberFacts;
+import dev.portolan.propagation.apply.PodEvidence;
 import dev.portolan.propagation.apply.RollingUpdate;
 
 import java.util.HashMap;
@@ -296,6 +297,15 @@ final class MemberViewUpdater {
             if (report.lacksRoom() && report.generationObserved()) {
                 report = report.withSurplus(BlockingPod.findSurplus(copy.get(), owned));
             }
+            report =
+                    report.withEvidence(
+                            new PodEvidence(
+                                    key.type().equals(ResourceType.STATEFUL_SETS)
+                                            && BlockingPod.hasOldPod(copy.get(), owned),
+                                    key.type().equals(ResourceType.CRON_JOBS)
+                                            && report.lacksRoom()
+                                            && running.isEmpty()
+                                            && !hasStartedRun(copy.get())));
         }
         workloads = workloads.with(key, report);
     }

@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadInterpreter;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
+import dev.portolan.propagation.apply.PodEvidence;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -60,6 +61,7 @@ public record WorkloadReport(
         String interpreterError,
         ContainerTrouble containers,
         int unreadyOld,
+        PodEvidence evidence,
         Optional<BlockingPod> surplus,
         Optional<ResourceKey> staleReplicaSet)
         implements WorkloadReportBuilder.With {
@@ -129,6 +131,7 @@ public record WorkloadReport(
                 "",
                 ContainerTrouble.NONE,
                 0,
+                PodEvidence.NONE,
                 Optional.empty(),
                 Optional.empty());
     }
@@ -162,6 +165,7 @@ public record WorkloadReport(
                 "",
                 ContainerTrouble.NONE,
                 0,
+                PodEvidence.NONE,
                 Optional.empty(),
                 Optional.empty());
     }

@@ -68,6 +68,7 @@ final class ResumePreview {
                             view.facts(),
                             member.adoption(),
                             controls,
+                            view::evidenceOf,
                             _ -> Map.of());
             var planner =
                     new ApplyStateMachine(

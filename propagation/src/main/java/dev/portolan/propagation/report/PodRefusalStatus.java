@@ -271,7 +271,8 @@ record PodRefusalStatus(
         return copy != null
                 && desired.updatesAsAWhole()
                 && RollingUpdate.needsSpareRoom(desired.key().type(), desired.template().content())
-                && RollingUpdate.mayHaveOldPods(desired.key().type(), copy);
+                && RollingUpdate.mayHaveOldPods(
+                        desired.key().type(), copy, view.evidenceOf(desired.key()));
     }
 
     /**

@@ -195,9 +195,7 @@ final class TemplateStatusPlanner {
             return Optional.empty(); // The status of one version does not fit another.
         }
         Optional<Document> next = TemplateStatusAggregator.next(input);
-        // An override could keep the next member from making up for a run.
-        if (template.key().type().equals(ResourceType.CRON_JOBS)
-                && !desired.overrides().hasRules()) {
+        if (template.key().type().equals(ResourceType.CRON_JOBS)) {
             next =
                     Optional.of(withRefusedRunDue(next.orElse(template.content()), input))
                             .filter(changed -> !changed.equals(template.content()));
@@ -239,11 +237,18 @@ final class TemplateStatusPlanner {
                         .reduce(
                                 isUnknown ? CronJobMoveRule.withNoRunDue(cronJob) : cronJob,
                                 CronJobMoveRule::withRunTaken);
+        if (input.desired().overrides().hasRules()) {
+            return taken; // An override could keep the next member from making up for a run.
+        }
         return ongoing.entrySet().stream()
                 .filter(entry ->
                         !input.desired().shares().containsKey(entry.getKey())
                                 && !now.isBefore(entry.getValue().movesAt()))
-                .flatMap(entry -> Stream.ofNullable(input.copies().get(entry.getKey())))
+                .map(Map.Entry::getKey)
+                .filter(name ->
+                        input.copies().containsKey(name)
+                                && views.get(name).evidenceOf(key).isRunStuck())
+                .map(input.copies()::get)
                 .reduce(taken, CronJobMoveRule::withRunDue);
     }
 

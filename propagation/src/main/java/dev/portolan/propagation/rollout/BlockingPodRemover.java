@@ -186,9 +186,10 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
     }
 
     private boolean mayStopPods(ClusterName member, ResourceKey key) {
-        Document copy = leader.views().view(member).managedObjects().get(key);
+        MemberView view = leader.views().view(member);
+        Document copy = view.managedObjects().get(key);
         return copy != null
-                && RollingUpdate.mayHaveOldPods(key.type(), copy)
+                && RollingUpdate.mayHaveOldPods(key.type(), copy, view.evidenceOf(key))
                 && RollingUpdate.allowanceOf(key.type(), copy) > 0;
     }
 

@@ -77,6 +77,7 @@ abstract class ApplyPlannerFixture {
                         synced, Map.of(), autoscalers, Map.of(), Map.of(), Set.of(), Set.of()),
                 AdoptionScope.NONE,
                 controls,
+                _ -> PodEvidence.NONE,
                 _ -> Map.of());
     }
 

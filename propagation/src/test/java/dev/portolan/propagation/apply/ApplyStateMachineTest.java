@@ -222,6 +222,7 @@ class ApplyStateMachineTest {
                         facts,
                         AdoptionScope.NONE,
                         PropagationControls.NONE,
+                        _ -> PodEvidence.NONE,
                         _ -> Map.of());
 
         assertThat(reconcile(key, staleContext, 100)).isEmpty();
@@ -286,6 +287,7 @@ class ApplyStateMachineTest {
                 facts,
                 AdoptionScope.NONE,
                 PropagationControls.NONE,
+                _ -> PodEvidence.NONE,
                 _ -> Map.of());
     }
 

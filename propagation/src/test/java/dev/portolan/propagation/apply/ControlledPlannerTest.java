@@ -493,6 +493,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                         Set.of()),
                 AdoptionScope.NONE,
                 snapshot.controls(),
+                _ -> PodEvidence.NONE,
                 _ -> Map.of());
     }
 

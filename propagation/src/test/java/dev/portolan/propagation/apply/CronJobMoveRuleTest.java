@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 
 final class CronJobMoveRuleTest {
+    private static final PodEvidence STUCK = new PodEvidence(false, true);
     private static final String RUN_AT_TEN = "{'name': 'backup-29979960'}";
 
     @ParameterizedTest
@@ -27,6 +28,7 @@ final class CronJobMoveRuleTest {
                     Forbid,  true,      true,    true,    true,  false
                     Forbid,  true,      false,   true,    false, true
                     Replace, false,     true,    false,   true,  false
+                    Replace, true,      true,    true,    false, false
                     """)
     void noRunIsKilledOrDoubled(
             String policy,
@@ -43,9 +45,9 @@ final class CronJobMoveRuleTest {
 
         assertThat(
                         List.of(
-                                CronJobMoveRule.maySuspend(copy, active),
+                                CronJobMoveRule.maySuspend(copy, PodEvidence.NONE),
                                 CronJobMoveRule.blocksSuccessor(copy),
-                                CronJobMoveRule.mayDelete(copy, active)))
+                                CronJobMoveRule.mayDelete(copy, PodEvidence.NONE, active)))
                 .containsExactly(suspends, blocks, deletes);
         assertThat(UpdateLimits.lift(copy).at("spec", "suspend").asBoolean()).isFalse();
     }
@@ -70,8 +72,8 @@ final class CronJobMoveRuleTest {
     void aRefusedRunStartsElsewhereOnlyWhenItsCopyIsGone() {
         Document copy = cronJob("", "10:00:00", RUN_AT_TEN);
         Document due = CronJobMoveRule.withRunDue(copy, copy);
-        assertThat(CronJobMoveRule.mayDelete(CronJobMoveRule.suspended(copy), due)).isTrue();
-        assertThat(List.of(due, cronJob("", "09:59:59", "")))
+        assertThat(CronJobMoveRule.mayDelete(CronJobMoveRule.suspended(copy), STUCK, due)).isTrue();
+        assertThat(List.of(due, due.edit(root -> root.withObject("/status").remove("active"))))
                 .map(template ->
                         CronJobMoveRule.arriving(Document.empty(), Document.empty(), template)
                                 .has("status"))
@@ -83,10 +85,9 @@ final class CronJobMoveRuleTest {
             strings = {
                 "'suspend': true",
                 "'schedule': '@every 1h'",
-                "'startingDeadlineSeconds': 5",
-                "'jobTemplate': {'spec': {'completions': 2}}"
+                "'startingDeadlineSeconds': 5"
             })
-    void aRunThatCouldBeLostOrRepeatedStays(String spec) {
+    void aRunThatCouldBeLostStays(String spec) {
         Document copy = cronJob(spec, "10:00:00", RUN_AT_TEN);
         assertThat(CronJobMoveRule.withRunDue(copy, copy)).isEqualTo(copy);
     }
@@ -100,6 +101,27 @@ final class CronJobMoveRuleTest {
         assertThat(CronJobMoveRule.withRunTaken(due, cronJob("", "09:00:00", ""))).isEqualTo(due);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {RUN_AT_TEN, ""})
+    void aDueRunThatHasStartedOrEndedAfterAllKeepsItsCopy(String active) {
+        Document stuck = cronJob("", "10:00:00", RUN_AT_TEN);
+        Document due = CronJobMoveRule.withRunDue(stuck, stuck);
+        Document copy = CronJobMoveRule.suspended(cronJob("", "10:00:00", active));
+
+        assertThat(CronJobMoveRule.mayDelete(copy, PodEvidence.NONE, due)).isFalse();
+    }
+
+    @Test
+    void theNextRunReplacesAStuckOneThatCannotMove() {
+        Document copy = cronJob("'concurrencyPolicy': 'Replace'", "10:00:00", RUN_AT_TEN);
+        Document suspended = CronJobMoveRule.suspended(copy);
+
+        assertThat(CronJobMoveRule.maySuspend(copy, STUCK)).isTrue();
+        assertThat(List.of(copy, cronJob("", "10:05:00", "")))
+                .map(template -> CronJobMoveRule.mayDelete(suspended, STUCK, template))
+                .containsExactly(false, true);
+    }
+
     @Test
     void anEarlierRunDoesNotMakeTheLatestDue() {
         Document copy = cronJob("", "10:05:00", RUN_AT_TEN);
@@ -108,7 +130,7 @@ final class CronJobMoveRuleTest {
 
     private static Document cronJob(String spec, String lastRun, String active) {
         return Document.parse(
-                "{'spec': {%s}, 'status': {'lastScheduleTime': '2027-01-01T%sZ', 'active': [%s]}}"
+                "{'metadata': {}, 'spec': {%s}, 'status': {'lastScheduleTime': '2027-01-01T%sZ', 'active': [%s]}}"
                         .formatted(spec, lastRun, active)
                         .replace('\'', '"'));
     }

@@ -171,6 +171,7 @@ class CustomKindRuleTest {
                         Set.of()),
                 AdoptionScope.NONE,
                 PropagationControls.NONE,
+                _ -> PodEvidence.NONE,
                 _ -> Map.of());
     }
 

@@ -104,26 +104,4 @@ class RollingUpdateRuleTest {
         assertThat(UpdateLimits.lift(limited).at("spec", "strategy"))
                 .isEqualTo(manifest.at("spec", "strategy"));
     }
-
-    @ParameterizedTest
-    @CsvSource({
-        "OrderedReady, 2, 1, 1, true",
-        "OrderedReady, 2, 2, 2, false",
-        "OrderedReady, 1, 1, 1, false",
-        "Parallel, 2, 2, 1, true",
-        "Parallel, 2, 1, 1, false"
-    })
-    void theUpdatedPodMayBeTheOneBeyondAShareOfOne(
-            String policy, int pods, int ready, int updated, boolean mayHaveOldPods) {
-        Document copy =
-                Document.parse(
-                        """
-                        {"spec": {"replicas": 1, "podManagementPolicy": "%s"},
-                         "status": {"replicas": %d, "readyReplicas": %d, "updatedReplicas": %d}}
-                        """
-                                .formatted(policy, pods, ready, updated));
-
-        assertThat(RollingUpdate.mayHaveOldPods(ResourceType.STATEFUL_SETS, copy))
-                .isEqualTo(mayHaveOldPods);
-    }
 }

@@ -37,6 +37,7 @@ import dev.portolan.propagation.apply.ApplyStateMachine;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyWriter;
+import dev.portolan.propagation.apply.PodEvidence;
 import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.disruption.BudgetReconciler;
@@ -253,6 +254,7 @@ final class ModelFederation implements CopyWriter {
                 view.facts(),
                 member.adoption(),
                 snapshot().controls(),
+                _ -> PodEvidence.NONE,
                 _ -> Map.of());
     }
 

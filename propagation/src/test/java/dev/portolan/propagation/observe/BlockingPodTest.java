@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.propagation.apply.PodEvidence;
+import dev.portolan.propagation.apply.RollingUpdate;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,5 +60,35 @@ class BlockingPodTest {
                                 .map(found -> found.isAbandoned() ? "abandoned" : "current")
                                 .collect(Collectors.joining()))
                 .isEqualTo(result);
+    }
+
+    /** The status counts two ready pods, of which one is updated. */
+    @ParameterizedTest
+    @CsvSource({"r1, r3, false, true", "r3, r1, false, false", "r3, r3, true, false"})
+    void onlyAPodWithinTheOrdinalsKeepsAnUpdateGoing(
+            String kept, String surplus, boolean terminates, boolean isUpdating) {
+        Document copy =
+                json(
+                        """
+                        {'spec': {'replicas': 1, 'podManagementPolicy': 'Parallel'},
+                         'status': {'updateRevision': 'r3', 'replicas': 2, 'readyReplicas': 2, 'updatedReplicas': 1}}
+                        """);
+        String pod =
+                "{'metadata': {'name': '%s', %s 'labels': {'controller-revision-hash': '%s'}}}";
+        List<Document> pods =
+                List.of(
+                        json(pod.formatted("db-0", "", kept)),
+                        json(
+                                pod.formatted(
+                                        "db-1",
+                                        terminates
+                                                ? "'deletionTimestamp': '2027-01-01T00:00:00Z',"
+                                                : "",
+                                        surplus)));
+
+        var evidence = new PodEvidence(BlockingPod.hasOldPod(copy, pods), /* isRunStuck= */ false);
+
+        assertThat(RollingUpdate.mayHaveOldPods(ResourceType.STATEFUL_SETS, copy, evidence))
+                .isEqualTo(isUpdating);
     }
 }

@@ -17,6 +17,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.MemberFacts;
+import dev.portolan.propagation.apply.PodEvidence;
 
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class TestMemberViews {
                         "",
                         ContainerTrouble.NONE,
                         0,
+                        PodEvidence.NONE,
                         Optional.empty(),
                         Optional.empty());
         return observed(member, Map.of(workload, report), Map.of());
