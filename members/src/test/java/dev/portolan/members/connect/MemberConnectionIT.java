@@ -179,6 +179,17 @@ class MemberConnectionIT {
     }
 
     @Test
+    void aWebhookMayRefuseWithAnyCode() {
+        Document denial =
+                Document.parse(
+                        "{\"message\": \"admission webhook \\\"a.example.com\\\" denied the"
+                            + " request\"}");
+
+        assertThat(new MemberApi.Response(500, denial).failure())
+                .isEqualTo(MemberException.Reason.REFUSED);
+    }
+
+    @Test
     void anImportDoesNotCreateItsNamespace() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put("/apis", "{'kind': 'APIGroupList'}");

@@ -39,6 +39,7 @@ public final class ModelMember {
                     ResourceType.STATEFUL_SETS,
                     ResourceType.CONTROLLER_REVISIONS,
                     ResourceType.JOBS,
+                    ResourceType.CRON_JOBS,
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SERVICES,
                     ResourceType.ENDPOINT_SLICES,

@@ -8,6 +8,7 @@ import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.PodAdmission;
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -192,6 +193,37 @@ final class PodRefusalStatusTest {
         step(TestMemberViews.running(FRA, WEB, 2).withManagedObjects(Map.of(WEB, updating)), 2, 1);
 
         assertThat(stored).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBarePodIsNotRefusedIfATruncatedListMayHideIt(boolean isTruncated) {
+        var pod = new ResourceKey(ResourceType.PODS, WEB.namespace(), "debug");
+        MemberView view =
+                TestMemberViews.ready(FRA)
+                        .withOutcome(
+                                pod,
+                                Optional.of(new CopyProblem(CopyProblem.Reason.Refused, "denied")),
+                                Optional.empty())
+                        .withTruncatedNamespaces(isTruncated ? Set.of(pod.namespace()) : Set.of());
+        var object =
+                new StoredObject(
+                        pod,
+                        Revision.ZERO,
+                        Revision.ZERO,
+                        Document.parse(
+                                "{\"apiVersion\": \"v1\", \"kind\": \"Pod\", \"spec\": {}}"));
+
+        var status =
+                new PodRefusalStatus(
+                        new DesiredObject(object, 1, Map.of(FRA, 1)),
+                        member.build(),
+                        view,
+                        1,
+                        Instant.EPOCH,
+                        Instant.EPOCH);
+
+        assertThat(status.next(Optional.empty()).isEmpty()).isEqualTo(isTruncated);
     }
 
     private void refuseAndLeave() {
