@@ -117,6 +117,10 @@ record FederationStatus(
                 .filter(condition ->
                         (placement.status().hold().isEmpty() && !placement.lostItsPolicy())
                                 || condition.type().equals(Placement.SCHEDULED))
+                // It is the cause of the others.
+                .sorted(
+                        Comparator.comparing(
+                                condition -> !condition.type().equals(Placement.SCHEDULED)))
                 .toList();
     }
 

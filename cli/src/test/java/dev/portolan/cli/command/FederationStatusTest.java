@@ -88,6 +88,22 @@ class FederationStatusTest {
         assertThat(status.problems()).contains("shop/db-deployment: Scheduled=False: no policy");
     }
 
+    @Test
+    void saysWhyAWorkloadIsNotPlaced() {
+        FederationStatus status =
+                statusWith(
+                        """
+                        metadata: {name: db-deployment, namespace: shop}
+                        spec: {workload: {apiVersion: apps/v1, kind: Deployment, name: db}}
+                        status:
+                          conditions:
+                          - {type: Applied, status: "False", message: not placed}
+                          - {type: Scheduled, status: "False", message: fits nowhere}
+                        """);
+
+        assertThat(status.problems()).contains("shop/db-deployment: Scheduled=False: fits nowhere");
+    }
+
     private static FederationStatus statusWith(String placement) {
         return FederationStatus.of(
                 "",

@@ -102,6 +102,19 @@ class OneBigClusterIT {
     }
 
     @Test
+    void aDeploymentThatNeverGetsReadyScalesDown() {
+        App web = App.of("Deployment", "web", 9).withImage(StandInKubelet.BROKEN);
+        oracle.reset(ONE_NODE_EACH);
+        oracle.divide(ReplicaRule.Division.Even);
+
+        for (int replicas : List.of(9, 2)) {
+            oracle.apply(web.withReplicas(replicas).manifest());
+            oracle.eventually(side ->
+                    assertThat(side.clusters()).flatMap(ControlPlane::pods).hasSize(replicas));
+        }
+    }
+
+    @Test
     void aStatefulSetRestartsOnePodAtATimeFromTheHighestOrdinal() {
         App db = App.statefulSet("db", 5);
         startWith(ONE_NODE_EACH, db);

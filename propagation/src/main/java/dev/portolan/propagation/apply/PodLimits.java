@@ -1,6 +1,9 @@
 package dev.portolan.propagation.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -17,6 +20,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.PodTemplatePaths;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +37,8 @@ import java.util.stream.Collectors;
  * @param isDivided whether the members share the replicas, and so the limits of a rolling update
  * @param pending the replicas that have no member for lack of room
  * @param preemptedOn the members whose pods beyond their share were preempted
+ * @param scaledDownOn the members whose share the latest decision has lowered, without moving a
+ *     replica
  */
 public record PodLimits(
         boolean mayLeaveVolumes,
@@ -40,9 +46,10 @@ public record PodLimits(
         Optional<Integer> templateReplicas,
         boolean isDivided,
         int pending,
-        Set<ClusterName> preemptedOn) {
+        Set<ClusterName> preemptedOn,
+        Set<ClusterName> scaledDownOn) {
     static final PodLimits DEFAULT =
-            new PodLimits(false, Optional.empty(), Optional.empty(), false, 0, Set.of());
+            new PodLimits(false, Optional.empty(), Optional.empty(), false, 0, Set.of(), Set.of());
 
     static final String UNRESERVED =
             "waits until the PlacementQuota and the member have room for its larger requests";
@@ -80,7 +87,28 @@ public record PodLimits(
                         : Math.max(
                                 0,
                                 placement.replicas() - ClusterReplicas.total(placement.clusters())),
-                Set.copyOf(placed.status().preemptedAmong(placement.clusters()).keySet()));
+                Set.copyOf(placed.status().preemptedAmong(placement.clusters()).keySet()),
+                scaledDownOn(placed));
+    }
+
+    private static Set<ClusterName> scaledDownOn(Placement placed) {
+        List<Placement.Decision> history = placed.status().history();
+        if (history.size() < 2
+                || placed.spec().replicas() != ClusterReplicas.total(placed.spec().clusters())) {
+            return Set.of();
+        }
+        Multiset<ClusterName> before = replicasOf(history.get(1).clusters());
+        Multiset<ClusterName> after = replicasOf(placed.spec().clusters());
+        return Multisets.containsOccurrences(before, after)
+                ? Set.copyOf(Multisets.difference(before, after).elementSet())
+                : Set.of();
+    }
+
+    private static Multiset<ClusterName> replicasOf(List<ClusterReplicas> shares) {
+        return shares.stream()
+                .collect(
+                        ImmutableMultiset.toImmutableMultiset(
+                                ClusterReplicas::cluster, ClusterReplicas::replicas));
     }
 
     /**

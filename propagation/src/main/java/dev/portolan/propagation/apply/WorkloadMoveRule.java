@@ -20,7 +20,7 @@ public final class WorkloadMoveRule {
      * Returns the number of replicas that a member should run now. This exceeds its share, the
      * number that the scheduler has assigned to it, while the replicas of other members are not
      * ready. A workload that writes to volumes drops to its share immediately, because it must not
-     * run alongside its replacement.
+     * run alongside its replacement. So does a copy without a ready pod after a scale-down.
      *
      * @param copies the current counts in each Ready member
      */
@@ -32,7 +32,9 @@ public final class WorkloadMoveRule {
         int current = copies.containsKey(member) ? copies.get(member).replicas() : 0;
         if (current <= share
                 || desired.hasSingleWriter()
-                || desired.limits().preemptedOn().contains(member)) {
+                || desired.limits().preemptedOn().contains(member)
+                || (desired.limits().scaledDownOn().contains(member)
+                        && copies.get(member).ready() == 0)) {
             return share;
         }
         int total = desired.shares().values().stream().mapToInt(Integer::intValue).sum();

@@ -93,7 +93,8 @@ class DesiredStateTest {
     @CsvSource({"1, false", "2, false", "3, true"})
     void aCustomWorkloadThatGrewWaitsForTheScheduler(int size, boolean waits) {
         var decidedOnTwo =
-                new PodLimits(false, Optional.empty(), Optional.of(2), false, 0, Set.of());
+                new PodLimits(
+                        false, Optional.empty(), Optional.of(2), false, 0, Set.of(), Set.of());
 
         assertThat(PodLimits.awaitsScaleUp(customWorkload(size).withLimits(decidedOnTwo)))
                 .isEqualTo(waits);

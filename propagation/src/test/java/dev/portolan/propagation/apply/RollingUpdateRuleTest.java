@@ -74,6 +74,7 @@ class RollingUpdateRuleTest {
                                         Optional.empty(),
                                         true,
                                         alpha.equals("short") ? 1 : 0,
+                                        Set.of(),
                                         Set.of()));
         int broken = alpha.equals("broken") ? 1 : 0;
         var progress =

@@ -1,6 +1,7 @@
 package dev.portolan.propagation.apply;
 
 import static dev.portolan.members.MemberTestManifests.deployment;
+import static dev.portolan.members.MemberTestManifests.json;
 import static dev.portolan.members.MemberTestManifests.statefulSet;
 import static dev.portolan.members.MemberTestManifests.stored;
 
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tests that {@code fra} scales down to its share, the replicas assigned to it, only as replicas
@@ -119,6 +122,31 @@ class WorkloadMoveRuleTest {
                         WorkloadMoveRule.replicasToRun(
                                 smaller, FRA, Map.of(FRA, new MemberReplicaCounts(5, 5))))
                 .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 0, 1", "3, 1, 2", "0, 0, 2"})
+    void replicasOfWhichNoneIsReadyOutlastAMoveButNoScaleDown(
+            int earlierInLon, int readyInFra, int kept) {
+        String shares = "[{'cluster': 'fra', 'replicas': %d}, {'cluster': 'lon', 'replicas': %d}]";
+        Placement placement =
+                Placement.read(
+                        json(
+                                "{'spec': {'workload': {}, 'replicas': 2, 'clusters': %1$s}, 'status': {'history': [{'clusters': %1$s}, {'clusters': %2$s}]}}"
+                                        .formatted(
+                                                shares.formatted(1, 1),
+                                                shares.formatted(3, earlierInLon))));
+        DesiredObject desired =
+                desiredObject(deployment("web", 2), 2, Map.of(FRA, 1, LON, 1))
+                        .withLimits(
+                                PodLimits.of(placement, Optional.empty(), /* hasQuota= */ false));
+
+        assertThat(
+                        replicasInFra(
+                                desired,
+                                new MemberReplicaCounts(3, readyInFra),
+                                new MemberReplicaCounts(1, 0)))
+                .isEqualTo(kept);
     }
 
     @Test

@@ -263,6 +263,7 @@ final class PodRefusalStatusTest {
                                         Optional.empty(),
                                         true,
                                         0,
+                                        Set.of(),
                                         Set.of()));
         stored =
                 new PodRefusalStatus(

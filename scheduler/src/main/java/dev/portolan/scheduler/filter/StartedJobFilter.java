@@ -30,14 +30,14 @@ public final class StartedJobFilter implements ClusterFilter {
 
     @Override
     public String summarizeRejections(SchedulingContext context) {
-        return "because the work has started elsewhere";
+        return "because another cluster has got the work";
     }
 
     @Override
     public String explainRejection(SchedulingContext context, int cluster) {
         String kind = context.request().workload().ref().kind();
         return startedOn(context)
-                .map(member -> "the " + kind + " has started on " + member + " and finishes there")
+                .map(member -> "the " + kind + " was applied to " + member + ", and finishes there")
                 .orElse("");
     }
 

@@ -60,6 +60,17 @@ final class WaitingLineTest {
     }
 
     @Test
+    void aJobThatNoMemberAdmitsIsNotInLine() {
+        Document lost = with(job("lost", 1), "/metadata", "{'namespace': 'bank'}");
+        harness.with(ScenarioObjects.batchPolicy().inNamespace("bank").onClusters("lon"))
+                .apply(lost)
+                .apply(job("d", 1));
+
+        assertThat(reasonFor(lost)).doesNotContain("in line");
+        assertThat(reasonFor(job("d", 1))).startsWith("it is number 1 in line");
+    }
+
+    @Test
     void aJobThatCouldNeverFitHoldsUpNothing() {
         harness.apply(job("huge", 4)).apply(job("d", 1));
 

@@ -184,7 +184,7 @@ public final class SchedulingView {
                         policy,
                         Map.of(),
                         now);
-        return plan.unplaced() > 0 && cache.unplaced().contains(Placement.key(workload.ref()))
+        return plan.unplaced() > 0 && line.waitsForRoom(Placement.key(workload.ref()))
                 ? plan.withReason(line.describe(workload) + "; " + plan.reason())
                 : plan;
     }

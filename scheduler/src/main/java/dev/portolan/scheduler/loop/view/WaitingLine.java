@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Priority;
@@ -170,12 +171,27 @@ public final class WaitingLine {
                         .collect(Collectors.toSet()));
     }
 
+    /** Returns false for a workload that other rules keep out of every member. */
+    boolean waitsForRoom(ResourceKey key) {
+        return cache.unplaced().contains(key)
+                && cache.placement(key)
+                        .filter(placement ->
+                                !placement.members().isEmpty()
+                                        || !Collections.disjoint(
+                                                placement.status().refusals().keySet(),
+                                                Set.of(
+                                                        PlacementVerdict.FULL,
+                                                        PlacementVerdict.NOT_ITS_TURN)))
+                        .isPresent();
+    }
+
     /** Returns a clause with the position of a workload that does not fit. */
     String describe(Workload workload) {
         Rank rank = rankOf(workload);
         long ahead =
                 cache.unplaced().stream()
                         .filter(key -> !key.equals(rank.key()) && rankOf(key).isAheadOf(rank))
+                        .filter(this::waitsForRoom)
                         .count();
         ClusterName member = turns.inverse().get(rank.key());
         return "it is number "
