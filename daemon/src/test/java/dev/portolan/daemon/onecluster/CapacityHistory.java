@@ -181,6 +181,7 @@ final class CapacityHistory {
     private boolean mayPreempt(App app, int readyBefore) {
         return !app.priorityClass().isEmpty()
                 && (readyBefore < app.replicas()
+                        || app.isBroken()
                         || app.kind().equals("DaemonSet")
                         || !oracle.federated().pods().stopped(app.name()).isEmpty());
     }
@@ -198,7 +199,7 @@ final class CapacityHistory {
             log.add(node + " is lost");
             lost.addAll(oracle.federated().pods().appsOn(node));
             oracle.lose(node);
-        } else if (random.nextInt(4) == 0) {
+        } else if (random.nextInt(4) == 0 && !app.kind().equals("Pod")) {
             log.add("a pod of " + app.name() + " fails");
             lost.add(app.name());
             oracle.fail(app.name());

@@ -1,7 +1,7 @@
 package dev.portolan.propagation.apply;
 
 /**
- * What the pods of a copy show, and its status does not.
+ * The facts that the pods of a copy show, and its status does not.
  *
  * @param hasOldPod whether a StatefulSet has a pod within its ordinals that an update must replace.
  *     Its status counts an updated pod beyond them in place of that one

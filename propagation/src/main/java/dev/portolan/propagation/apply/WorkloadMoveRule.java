@@ -34,7 +34,7 @@ public final class WorkloadMoveRule {
                 || desired.hasSingleWriter()
                 || desired.limits().preemptedOn().contains(member)
                 || (desired.limits().scaledDownOn().contains(member)
-                        && copies.get(member).ready() == 0)) {
+                        && copies.get(member).servesNothing())) {
             return share;
         }
         int total = desired.shares().values().stream().mapToInt(Integer::intValue).sum();

@@ -32,7 +32,10 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
     private static final Set<String> IMAGE_FAILURES =
             Set.of("ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull");
 
-    /** Copies the fields that {@link #of} reads into a cached pod, if the pod has any trouble. */
+    /**
+     * Copies the fields that {@link #of} reads into a cached pod if it has any trouble, and a
+     * StatefulSet's revision always.
+     */
     static void retain(Document pod, ObjectNode cached) {
         List<JsonNode> troubled =
                 containers(pod)
@@ -47,7 +50,14 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
                         .put("reason", waitingReason(container));
             }
         }
-        boolean needsRevision = !troubled.isEmpty() || !ObjectFields.isReady(pod);
+        boolean needsRevision =
+                !troubled.isEmpty()
+                        || !ObjectFields.isReady(pod)
+                        || pod.at("metadata", "ownerReferences")
+                                .path(0)
+                                .path("kind")
+                                .asText()
+                                .equals("StatefulSet");
         for (String label : List.of(BlockingPod.REVISION_LABEL, DAEMON_SET_LABEL)) {
             if (needsRevision && pod.has("metadata", "labels", label)) {
                 cached.withObject("/metadata/labels")

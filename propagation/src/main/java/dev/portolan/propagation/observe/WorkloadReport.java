@@ -281,6 +281,9 @@ public record WorkloadReport(
      * terminate and do not count.
      */
     MemberReplicaCounts replicaCounts() {
-        return new MemberReplicaCounts(desired, Math.min(desired, confirmedReady));
+        return new MemberReplicaCounts(
+                desired,
+                Math.min(desired, confirmedReady),
+                desired > 0 && ready == 0 && generationObserved && interpreterError.isEmpty());
     }
 }

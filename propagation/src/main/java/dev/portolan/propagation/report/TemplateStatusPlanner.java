@@ -164,6 +164,14 @@ final class TemplateStatusPlanner {
         return refusals;
     }
 
+    private Map<ClusterName, PodRefusal> ongoingRefusals(DesiredObject desired) {
+        return Maps.filterValues(
+                snapshot.placementOf(desired.key())
+                        .map(placement -> refusals(placement, desired))
+                        .orElse(Map.of()),
+                refusal -> refusal.retryAt().isEmpty());
+    }
+
     ApplicationFailover.Result failover(ResourceKey key) {
         return ApplicationFailover.judge(key, snapshot, views, now);
     }
@@ -196,6 +204,9 @@ final class TemplateStatusPlanner {
         }
         Optional<Document> next = TemplateStatusAggregator.next(input);
         if (template.key().type().equals(ResourceType.CRON_JOBS)) {
+            if (ongoingRefusals(desired).keySet().stream().anyMatch(this::awaitsObservation)) {
+                return Optional.empty(); // A due run must not start while its copy may exist.
+            }
             next =
                     Optional.of(withRefusedRunDue(next.orElse(template.content()), input))
                             .filter(changed -> !changed.equals(template.content()));
@@ -221,12 +232,7 @@ final class TemplateStatusPlanner {
      */
     private Document withRefusedRunDue(Document cronJob, StatusAggregationInput input) {
         ResourceKey key = input.desired().key();
-        Map<ClusterName, PodRefusal> ongoing =
-                Maps.filterValues(
-                        snapshot.placementOf(key)
-                                .map(placement -> refusals(placement, input.desired()))
-                                .orElse(Map.of()),
-                        refusal -> refusal.retryAt().isEmpty());
+        Map<ClusterName, PodRefusal> ongoing = ongoingRefusals(input.desired());
         boolean isUnknown =
                 ongoing.keySet().stream()
                         .anyMatch(name ->

@@ -125,9 +125,9 @@ class WorkloadMoveRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 0, 1", "3, 1, 2", "0, 0, 2"})
+    @CsvSource({"3, true, 1", "3, false, 2", "0, true, 2"})
     void replicasOfWhichNoneIsReadyOutlastAMoveButNoScaleDown(
-            int earlierInLon, int readyInFra, int kept) {
+            int earlierInLon, boolean isCertain, int kept) {
         String shares = "[{'cluster': 'fra', 'replicas': %d}, {'cluster': 'lon', 'replicas': %d}]";
         Placement placement =
                 Placement.read(
@@ -144,7 +144,7 @@ class WorkloadMoveRuleTest {
         assertThat(
                         replicasInFra(
                                 desired,
-                                new MemberReplicaCounts(3, readyInFra),
+                                new MemberReplicaCounts(3, 0, isCertain),
                                 new MemberReplicaCounts(1, 0)))
                 .isEqualTo(kept);
     }

@@ -40,10 +40,10 @@ final class DividedWorkloadTest {
     private static final ResourceKey DB = key(ResourceType.STATEFUL_SETS, "db");
     private static final String UNSCHEDULABLE =
             "'spec': {}, 'status': {'phase': 'Pending', 'conditions': [{'type': 'PodScheduled',"
-                + " 'reason': 'Unschedulable'}]}";
+                    + " 'reason': 'Unschedulable'}]}";
     private static final String READY =
             "'spec': {'nodeName': 'n0'}, 'status': {'conditions': [{'type': 'Ready', 'status':"
-                + " 'True'}]}";
+                    + " 'True'}]}";
 
     @AutoClose private final InMemoryStore store = new InMemoryStore();
     private final ModelMember fra = new ModelMember(FRA);
@@ -80,12 +80,24 @@ final class DividedWorkloadTest {
         suspendWithAStuckRun();
         putPod(fra, "backup-1-a", "batch/v1", "Job", "backup-1", "", READY);
 
-        elect(federation.now());
+        elect(federation.now(), FRA);
         resumeWatches();
 
         assertThat(federation.writes).noneMatch(write -> write.contains("DELETE"));
         assertThat(lon.keys()).doesNotContain(BACKUP);
         assertThat(isRunDue()).isFalse();
+    }
+
+    @Test
+    void aNewLeaderStartsNoDueRunBeforeItHasListedTheOldCopy() {
+        suspendWithAStuckRun();
+
+        elect(federation.now(), FRA);
+        federation.advance(Duration.ofSeconds(5));
+
+        assertThat(lon.find(BACKUP).filter(copy -> copy.has("status"))).isEmpty();
+        resumeWatches();
+        assertThat(lastRunInLon()).isEqualTo("1970-01-01T00:00:59Z");
     }
 
     @Test
@@ -151,8 +163,8 @@ final class DividedWorkloadTest {
         put(
                 BACKUP.type(),
                 "{'apiVersion': 'batch/v1', 'kind': 'CronJob', 'metadata': {'namespace': 'shop',"
-                    + " 'name': 'backup', 'uid': 'a'}, 'spec': {'concurrencyPolicy': 'Forbid',"
-                    + " 'jobTemplate': {'spec': {'template': {'spec': {}}}}}}");
+                        + " 'name': 'backup', 'uid': 'a'}, 'spec': {'concurrencyPolicy': 'Forbid',"
+                        + " 'jobTemplate': {'spec': {'template': {'spec': {}}}}}}");
         place("batch/v1", "CronJob", "backup", FRA);
         fra.put(
                 ResourceType.JOBS,
@@ -192,9 +204,10 @@ final class DividedWorkloadTest {
         return lon.find(BACKUP).orElseThrow().text("status", "lastScheduleTime");
     }
 
-    private void elect(Instant now) {
+    private void elect(Instant now, ClusterName... slow) {
         federation = new ModelFederation(store, Map.of(FRA, fra, LON, lon), now);
         federation.watchesLag = true;
+        federation.stalledWatches.addAll(List.of(slow));
         federation.advance(Duration.ZERO);
     }
 
@@ -228,7 +241,7 @@ final class DividedWorkloadTest {
             String owner,
             String revision,
             String fields) {
-        member.put(
+        member.putReduced(
                 ResourceType.PODS,
                 json(
                         "{'metadata': {'namespace': 'shop', 'name': '%s', 'labels': {'controller-revision-hash': '%s'}, 'ownerReferences': [{'apiVersion': '%s', 'kind': '%s', 'name': '%s', 'controller': true}]}, %s}"

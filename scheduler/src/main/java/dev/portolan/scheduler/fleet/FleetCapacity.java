@@ -225,7 +225,7 @@ final class FleetCapacity {
         for (int c = 0; c < fits.length; c++) {
             long sum = 0;
             for (int s = firstShape[c]; s < firstShape[c + 1]; s++) {
-                sum += (long) nodeCounts[s] * (int) Math.max(0, podsPerNode[s]);
+                sum += (long) nodeCounts[s] * Math.max(0, (int) podsPerNode[s]);
             }
             fits[c] = sum;
         }

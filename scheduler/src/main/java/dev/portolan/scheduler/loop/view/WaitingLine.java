@@ -181,6 +181,7 @@ public final class WaitingLine {
                                                 placement.status().refusals().keySet(),
                                                 Set.of(
                                                         PlacementVerdict.FULL,
+                                                        PlacementVerdict.PODS_STUCK,
                                                         PlacementVerdict.NOT_ITS_TURN)))
                         .isPresent();
     }
