@@ -54,7 +54,8 @@ import java.util.concurrent.Callable;
         name = "bench",
         description = "Runs the benchmarks of one area. Exits with 1 if a result misses its goal.")
 public final class BenchCommand implements Callable<Integer> {
-    private static final List<BenchmarkSuite> SUITES =
+    /** Not static, since a suite must create no logger before {@link #main} has chosen the file. */
+    private final List<BenchmarkSuite> suites =
             List.of(
                     new PlacementSuite(),
                     new TraceSuite(),
@@ -106,13 +107,13 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        List<String> areas = SUITES.stream().map(BenchmarkSuite::name).toList();
+        List<String> areas = suites.stream().map(BenchmarkSuite::name).toList();
         if (!areas.contains(area)) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(),
                     "unknown area \"" + area + "\"; choose one of " + String.join(", ", areas));
         }
-        BenchmarkSuite suite = SUITES.get(areas.indexOf(area));
+        BenchmarkSuite suite = suites.get(areas.indexOf(area));
         Optional<String> missing = BenchmarkTool.describeMissing(suite.requiredTools());
         if (missing.isPresent()) {
             spec.commandLine().getErr().println("bench " + area + ": " + missing.get());
