@@ -67,6 +67,11 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     /** See {@link PodEvidence#hasOldPod}. */
     static boolean hasOldPod(Document copy, List<Document> pods) {
+        // The old pod may have just gone, while the status still counts it as available.
+        if (copy.at("status", "replicas").asInt()
+                > Math.max(pods.size(), copy.at("spec", "replicas").asInt(1))) {
+            return true;
+        }
         Document unlimited = UpdateLimits.lift(copy);
         return pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
     }

@@ -90,5 +90,8 @@ class BlockingPodTest {
 
         assertThat(RollingUpdate.mayHaveOldPods(ResourceType.STATEFUL_SETS, copy, evidence))
                 .isEqualTo(isUpdating);
+        assertThat(BlockingPod.hasOldPod(copy, List.of()))
+                .as("if the status lags behind the pods")
+                .isTrue();
     }
 }
