@@ -178,11 +178,14 @@ record App(
         // A member gets a claim template only with a workload.
         return pod(PROBE + number, "")
                 .replace("TemplateName: large", "TemplateName: " + PROBE)
-                // The scheduler checks for room in place of the kubelet.
+                // The scheduler checks for room in place of the kubelet. Only a DaemonSet heeds the
+                // named node's taint.
                 .replaceAll(
                         "nodeName: (\\S+),",
-                        "nodeSelector: {kubernetes.io/hostname: $1}, tolerations: [{key:"
-                                + " special}],");
+                        "nodeSelector: {kubernetes.io/hostname: $1},"
+                                + (kind.equals("DaemonSet")
+                                        ? ""
+                                        : " tolerations: [{key: special}],"));
     }
 
     private String pod(String podName, String priority) {
