@@ -29,12 +29,12 @@ public final class WorkloadMoveRule {
             ClusterName member,
             Map<ClusterName, MemberReplicaCounts> copies) {
         int share = desired.shares().getOrDefault(member, 0);
-        int current = copies.containsKey(member) ? copies.get(member).replicas() : 0;
+        MemberReplicaCounts own = copies.getOrDefault(member, new MemberReplicaCounts(0, 0));
+        int current = own.replicas();
         if (current <= share
                 || desired.hasSingleWriter()
                 || desired.limits().preemptedOn().contains(member)
-                || (desired.limits().scaledDownOn().contains(member)
-                        && copies.get(member).servesNothing())) {
+                || (desired.limits().scaledDownOn().contains(member) && own.servesNothing())) {
             return share;
         }
         int total = desired.shares().values().stream().mapToInt(Integer::intValue).sum();

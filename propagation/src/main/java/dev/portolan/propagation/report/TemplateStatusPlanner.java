@@ -253,7 +253,9 @@ final class TemplateStatusPlanner {
                 .map(Map.Entry::getKey)
                 .filter(name ->
                         input.copies().containsKey(name)
-                                && views.get(name).evidenceOf(key).isRunStuck())
+                                && Objects.requireNonNull(views.get(name))
+                                        .evidenceOf(key)
+                                        .isRunStuck())
                 .map(input.copies()::get)
                 .reduce(taken, CronJobMoveRule::withRunDue);
     }

@@ -249,7 +249,7 @@ final class DividedWorkloadTest {
     }
 
     private static void putStatus(ModelMember member, ResourceKey key, String status) {
-        member.edit(key, root -> root.set("status", json(status).node())).orElseThrow();
+        var _ = member.edit(key, root -> root.set("status", json(status).node())).orElseThrow();
     }
 
     private void put(ResourceType type, String object) {
