@@ -67,13 +67,14 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     /** See {@link PodEvidence#hasOldPod}. */
     static boolean hasOldPod(Document copy, List<Document> pods) {
-        // The old pod may have just gone, while the status still counts it as available.
-        if (copy.at("status", "replicas").asInt()
-                > Math.max(pods.size(), copy.at("spec", "replicas").asInt(1))) {
-            return true;
+        int counted = copy.at("status", "replicas").asInt();
+        if (counted <= copy.at("spec", "replicas").asInt(1)) {
+            return false;
         }
         Document unlimited = UpdateLimits.lift(copy);
-        return pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
+        // The old pod may have just gone, while the status still counts it as available.
+        return counted > pods.size()
+                || pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
     }
 
     private static boolean blocks(Document pod, Document copy) {

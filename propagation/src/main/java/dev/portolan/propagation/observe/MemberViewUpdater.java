@@ -305,7 +305,10 @@ final class MemberViewUpdater {
                                     key.type().equals(ResourceType.CRON_JOBS)
                                             && report.lacksRoom()
                                             && running.isEmpty()
-                                            && !hasStartedRun(copy.get())));
+                                            && runsOf(copy.get())
+                                                    .allMatch(job ->
+                                                            job.at("status", "succeeded").asInt()
+                                                                    == 0)));
         }
         workloads = workloads.with(key, report);
     }
@@ -375,7 +378,7 @@ final class MemberViewUpdater {
                         refusals.find(key.type(), live, owned)
                                 .filter(_ ->
                                         !key.type().equals(ResourceType.CRON_JOBS)
-                                                || !hasStartedRun(live)),
+                                                || runsOf(live).noneMatch(PodRefusals::hasRunPods)),
                         Math.min(readyLimit.applyAsInt(owned), servingLimit(key, owned)),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
@@ -395,7 +398,7 @@ final class MemberViewUpdater {
         return pods.countStaying(key, input.snapshot());
     }
 
-    private boolean hasStartedRun(Document cronJob) {
+    private Stream<Document> runsOf(Document cronJob) {
         return cronJob.items("status", "active").stream()
                 .flatMap(run ->
                         input
@@ -405,8 +408,7 @@ final class MemberViewUpdater {
                                                 ResourceType.JOBS,
                                                 cronJob.namespace(),
                                                 run.path("name").asText()))
-                                .stream())
-                .anyMatch(PodRefusals::hasRunPods);
+                                .stream());
     }
 
     private Optional<ResourceKey> staleReplicaSet(ResourceKey deployment, WorkloadReport report) {
