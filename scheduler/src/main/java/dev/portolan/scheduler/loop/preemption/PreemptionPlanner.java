@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,10 @@ public final class PreemptionPlanner {
     private record Failures(int count, Revision last) {}
 
     private final Table<ResourceKey, Round, Failures> failedRounds = HashBasedTable.create();
+
+    /** The victims that were last chosen for each preemptor. */
+    private final Map<ResourceKey, List<Victim>> lastVictims = new HashMap<>();
+
     private final PlacementDecider decider;
     private final ClusterCache cache;
     private final WorkloadCache workloads;
@@ -170,6 +175,9 @@ public final class PreemptionPlanner {
                 .removeIf(round -> !round.equals(roundIn(round.cluster(), preemptor, plan)));
         for (ClusterReplicas share :
                 nominee.map(failed -> failed.status().nominated()).orElse(List.of())) {
+            if (hasUncommittedVictim(key, share.cluster())) {
+                continue;
+            }
             failures.compute(
                     roundIn(share.cluster(), preemptor, plan),
                     (_, past) ->
@@ -182,11 +190,25 @@ public final class PreemptionPlanner {
                 || workloads.countBelow(priority) == 0) {
             return PreemptionResult.NONE;
         }
-        return searchVictims(key, preemptor, plan, nominee.isPresent(), now);
+        PreemptionResult result = searchVictims(key, preemptor, plan, nominee.isPresent(), now);
+        lastVictims.put(key, result.victims());
+        return result;
+    }
+
+    /** An eviction whose commit was refused or lost has not shown that it makes no room. */
+    private boolean hasUncommittedVictim(ResourceKey preemptor, ClusterName cluster) {
+        return lastVictims.getOrDefault(preemptor, List.of()).stream()
+                .filter(victim -> victim.cluster().equals(cluster))
+                .map(Victim::placement)
+                .anyMatch(chosen ->
+                        cache.placement(chosen.key())
+                                .filter(stored -> stored.spec().equals(chosen.spec()))
+                                .isPresent());
     }
 
     public void forget(ResourceKey key) {
         failedRounds.row(key).clear();
+        lastVictims.remove(key);
     }
 
     private Round roundIn(ClusterName cluster, SelectedWorkload preemptor, Plan plan) {
