@@ -125,9 +125,13 @@ public record MemberView(
                 Map.of());
     }
 
+    /** No run counts as stuck in a namespace whose truncated list may hide a running pod. */
     public PodEvidence evidenceOf(ResourceKey workload) {
         WorkloadReport report = workloads.get(workload);
-        return report == null ? PodEvidence.NONE : report.evidence();
+        PodEvidence evidence = report == null ? PodEvidence.NONE : report.evidence();
+        return truncatedNamespaces.contains(workload.namespace())
+                ? new PodEvidence(evidence.hasOldPod(), /* isRunStuck= */ false)
+                : evidence;
     }
 
     public boolean isReady() {

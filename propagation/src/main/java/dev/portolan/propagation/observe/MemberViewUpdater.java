@@ -305,10 +305,7 @@ final class MemberViewUpdater {
                                     key.type().equals(ResourceType.CRON_JOBS)
                                             && report.lacksRoom()
                                             && running.isEmpty()
-                                            && runsOf(copy.get())
-                                                    .allMatch(job ->
-                                                            job.at("status", "succeeded").asInt()
-                                                                    == 0)));
+                                            && hasNoSucceededPod(copy.get())));
         }
         workloads = workloads.with(key, report);
     }
@@ -396,6 +393,12 @@ final class MemberViewUpdater {
             return Integer.MAX_VALUE;
         }
         return pods.countStaying(key, input.snapshot());
+    }
+
+    /** A Job that is not in the cache may have one. */
+    private boolean hasNoSucceededPod(Document cronJob) {
+        return runsOf(cronJob).filter(job -> job.at("status", "succeeded").asInt() == 0).count()
+                == cronJob.items("status", "active").size();
     }
 
     private Stream<Document> runsOf(Document cronJob) {

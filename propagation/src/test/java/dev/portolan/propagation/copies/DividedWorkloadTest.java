@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Tests the races in which a divided workload could lose a pod or repeat a run. */
@@ -98,6 +99,26 @@ final class DividedWorkloadTest {
         assertThat(lon.find(BACKUP).filter(copy -> copy.has("status"))).isEmpty();
         resumeWatches();
         assertThat(lastRunInLon()).isEqualTo("1970-01-01T00:00:59Z");
+    }
+
+    @Test
+    void aRunStaysIfItsJobIsNotListed() {
+        suspendWithAStuckRun();
+        fra.delete(key(ResourceType.JOBS, "backup-1"));
+
+        resumeWatches();
+
+        assertThat(fra.keys()).contains(BACKUP);
+    }
+
+    @Test
+    void noRunIsStuckInATruncatedNamespace() {
+        suspendWithAStuckRun();
+        var view = federation.leader.views().view(FRA);
+
+        assertThat(List.of(view, view.withTruncatedNamespaces(Set.of(BACKUP.namespace()))))
+                .map(seen -> seen.evidenceOf(BACKUP).isRunStuck())
+                .containsExactly(true, false);
     }
 
     @Test
