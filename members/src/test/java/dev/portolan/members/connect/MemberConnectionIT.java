@@ -183,7 +183,7 @@ class MemberConnectionIT {
         Document denial =
                 Document.parse(
                         "{\"message\": \"admission webhook \\\"a.example.com\\\" denied the"
-                            + " request\"}");
+                                + " request\"}");
 
         assertThat(new MemberApi.Response(500, denial).failure())
                 .isEqualTo(MemberException.Reason.REFUSED);
