@@ -9,6 +9,7 @@ import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * An admission check that warns if a placement or override policy selects no object or names a
- * cluster that has not joined. Never denies a write.
+ * cluster that has not joined, or if a ResourceInterpreter names no definition. Never denies a
+ * write.
  */
 final class PolicyTargetWarnings implements AdmissionCheck {
     private final BiFunction<String, String, Optional<ResourceType>> typeResolver;
@@ -36,6 +38,9 @@ final class PolicyTargetWarnings implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
+        if (input.hasType(ResourceType.RESOURCE_INTERPRETERS)) {
+            return reviewInterpreter(input);
+        }
         if (OverridePolicy.isType(input.kind().type())) {
             return OverridePolicy.tryRead(input.object())
                     .map(policy ->
@@ -101,6 +106,20 @@ final class PolicyTargetWarnings implements AdmissionCheck {
                                         + cluster
                                         + "\", which has not joined the federation"));
         return Review.allowedWithWarnings(warnings);
+    }
+
+    private static Review reviewInterpreter(Input input) {
+        String name = input.object().name();
+        return input.objectLister()
+                        .find(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, Namespace.NONE, name)
+                        .isPresent()
+                ? Review.ALLOWED
+                : Review.allowedWithWarnings(
+                        List.of(
+                                "ResourceInterpreter "
+                                        + name
+                                        + " has no effect yet: no CustomResourceDefinition has that"
+                                        + " name"));
     }
 
     /** Also returns true if the caller may not know. */

@@ -173,6 +173,18 @@ class BuiltInAdmissionChecksTest {
                 .contains("PlacementPolicy shop/web selects nothing yet", "apps/v1 Deployment db");
     }
 
+    @Test
+    void warnsAboutAnInterpreterWithoutADefinition() {
+        String mistyped =
+                """
+                {"metadata": {"name": "jobset.jobset.x-k8s.io"}, "spec": {"healthy": "true"}}
+                """;
+        assertThat(review(ResourceType.RESOURCE_INTERPRETERS, mistyped).warnings())
+                .singleElement()
+                .asString()
+                .contains("jobset.jobset.x-k8s.io has no effect yet");
+    }
+
     private AdmissionCheck.Review review(ResourceType type, String json) {
         ServedKind kind = KINDS.byType(type).orElseThrow();
         Map<ResourceType, List<Document>> objects =

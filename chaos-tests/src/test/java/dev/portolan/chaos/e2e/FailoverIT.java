@@ -138,7 +138,7 @@ class FailoverIT {
         try {
             lost.forEach(member ->
                     awaitConditionWithoutFailover(
-                            member, "Serving", "Unknown MostMembersLost 2 of 3"));
+                            member, "Serving", "Unknown MostMembersLost most members"));
         } finally {
             lost.forEach(member -> federation.lab("heal", member));
         }

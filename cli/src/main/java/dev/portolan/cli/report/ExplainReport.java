@@ -1,6 +1,7 @@
 package dev.portolan.cli.report;
 
 import dev.portolan.api.grpc.v1.WorkloadReference;
+import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.UnhealthyMember;
@@ -49,6 +50,12 @@ public final class ExplainReport {
                                 status.reason(),
                                 spec.policy(),
                                 spec.basedOn()));
+        status.conditions().stream()
+                .filter(condition -> condition.reason().equals(SkippedObjectReporter.REASON))
+                .forEach(condition ->
+                        text.append(
+                                WrappedText.of(
+                                        "  now      ", "set aside: " + condition.message())));
         text.append(
                 current.map(dryRun -> compareWithCurrent(spec, originalScores, dryRun, table))
                         .orElse("\n" + originalScores));

@@ -8,6 +8,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.scheduler.SchedulerProfile;
@@ -148,6 +149,29 @@ class ExplainReportTest {
                                 + " the workload has failed here, and stays until another member"
                                 + " can take it")
                 .doesNotContain("! gcp-tokyo");
+    }
+
+    @Test
+    void saysWhyAWorkloadIsSetAside() {
+        Placement placed = placement(List.of(verdict(FRA, "")), List.of());
+        var condition =
+                Condition.of(
+                        Placement.SCHEDULED,
+                        false,
+                        "SetAside",
+                        "its interpreter is gone",
+                        Instant.EPOCH);
+        var skipped =
+                new Placement(
+                        placed.namespace(),
+                        placed.name(),
+                        placed.spec(),
+                        placed.status().withConditions(List.of(condition)));
+
+        assertThat(
+                        ExplainReport.of(
+                                skipped, Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
+                .contains("now      set aside: its interpreter is gone");
     }
 
     @Test

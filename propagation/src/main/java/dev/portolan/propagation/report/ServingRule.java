@@ -128,10 +128,7 @@ final class ServingRule {
         return servingCondition(
                 "Unknown",
                 "MostMembersLost",
-                lost
-                        + " of "
-                        + counted.size()
-                        + " members look lost at once, which may be a fault in the control"
+                "most members look lost at once, which may be a fault in the control"
                         + " cluster's network, so nothing moves; if the member is really down, run"
                         + " `portolan drain "
                         + member.name()

@@ -124,10 +124,20 @@ final class WorkloadSelector {
                 parseOrSkip(key, template.get(), now)
                         .map(workload ->
                                 new SelectedWorkload(template.get(), workload, policy.get()))
-                        .ifPresent(selected -> batch.selected().put(key, selected));
+                        .ifPresent(selected -> add(key, selected, batch));
             }
         }
         return batch;
+    }
+
+    private void add(ResourceKey key, SelectedWorkload selected, Batch batch) {
+        batch.selected().put(key, selected);
+        Workload workload = selected.workload();
+        for (ResourceKey dependency : workload.dependencies()) {
+            cache.get(dependency)
+                    .flatMap(object -> unselectedReporter.onFollows(object, workload.ref()))
+                    .ifPresent(batch.effects()::add);
+        }
     }
 
     private boolean isInForce(PlacementPolicy former, ResourceKey key) {

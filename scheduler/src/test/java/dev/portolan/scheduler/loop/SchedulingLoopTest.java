@@ -249,6 +249,18 @@ final class SchedulingLoopTest {
     }
 
     @Test
+    void correctsTheWarningOnceAnObjectFollowsAWorkload() {
+        harness.with(aCluster("fra")).with(selectAllPolicy()).apply(configMap("web-settings"));
+        harness.advanceTime(SETTLE_TIME).apply(deployment("web", 1, "100m"));
+        harness.advanceTime(SETTLE_TIME).apply(deployment("web", 2, "100m"));
+
+        assertThat(harness.events)
+                .filteredOn(event -> event.involvedObject().key().name().equals("web-settings"))
+                .extracting(SchedulingEffect.RecordEvent::reason)
+                .containsExactly("NotSelected", "FollowsWorkload");
+    }
+
+    @Test
     void doesNotWarnAboutHelmsReleaseRecords() {
         Document secret = configMap("login").edit(root -> root.put("kind", "Secret"));
         Document release =

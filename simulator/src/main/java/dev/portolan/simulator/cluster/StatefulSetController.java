@@ -108,7 +108,7 @@ final class StatefulSetController implements SimulatedController {
         pod.withObject("/metadata/labels")
                 .put("statefulset.kubernetes.io/pod-name", name)
                 .put("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
-                .put(HASH_LABEL, templateHash(statefulSet));
+                .put(HASH_LABEL, updateRevision(statefulSet));
         ObjectNode spec = pod.withObject("/spec");
         spec.put("hostname", name)
                 .put("subdomain", statefulSet.content().text("spec", "serviceName"));
@@ -137,7 +137,7 @@ final class StatefulSetController implements SimulatedController {
         List<StoredObject> pods = List.copyOf(owned.values());
         int ready = (int) pods.stream().filter(PodFields::isReadyAndActive).count();
         int updated = (int) pods.stream().filter(pod -> isUpdated(pod, statefulSet)).count();
-        String revision = statefulSet.key().name() + "-" + templateHash(statefulSet);
+        String revision = updateRevision(statefulSet);
         boolean complete = updated == pods.size();
         String currentRevision = statefulSet.content().text("status", "currentRevision");
         pass.updateStatus(
@@ -159,11 +159,11 @@ final class StatefulSetController implements SimulatedController {
     }
 
     private static boolean isUpdated(StoredObject pod, StoredObject statefulSet) {
-        return templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL));
+        return updateRevision(statefulSet).equals(pod.content().labels().get(HASH_LABEL));
     }
 
-    private static String templateHash(StoredObject statefulSet) {
-        return PodTemplateHash.of(statefulSet.content());
+    private static String updateRevision(StoredObject statefulSet) {
+        return statefulSet.key().name() + "-" + PodTemplateHash.of(statefulSet.content());
     }
 
     private static int ordinal(StoredObject pod) {

@@ -135,7 +135,12 @@ class WorkloadControllersTest {
         StoredObject db = member.get(ResourceType.STATEFUL_SETS, "db");
         assertThat(db.content().at("status", "readyReplicas").asInt()).isEqualTo(3);
         assertThat(db.content().text("status", "currentRevision"))
-                .isEqualTo(db.content().text("status", "updateRevision"));
+                .isEqualTo(db.content().text("status", "updateRevision"))
+                .isEqualTo(
+                        member.get(ResourceType.PODS, "db-0")
+                                .content()
+                                .labels()
+                                .get("controller-revision-hash"));
 
         member.apply(statefulSet("db", 1));
         member.advance(CONVERGENCE_TIME);

@@ -9,18 +9,20 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.template.PlaceableObjects;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +37,9 @@ public final class UnselectedObjectReporter {
 
     private record PendingWarning(ResourceKey template, Instant dueAt) {}
 
-    private final Map<ResourceKey, PendingWarning> pending = new TreeMap<>();
+    /** In the order in which they are due, so that a step visits only those. */
+    private final Map<ResourceKey, PendingWarning> pending = new LinkedHashMap<>();
+
     private final Set<ResourceKey> warned = new HashSet<>();
 
     public void add(ResourceKey placement, StoredObject template, Instant now) {
@@ -52,6 +56,20 @@ public final class UnselectedObjectReporter {
         warned.remove(placement);
     }
 
+    /** Cancels the warning about an object that follows a workload, or returns its correction. */
+    public Optional<SchedulingEffect> onFollows(StoredObject dependency, WorkloadRef workload) {
+        ResourceKey placement = WorkloadCache.placementKeyOf(dependency);
+        pending.remove(placement);
+        return warned.remove(placement)
+                ? Optional.of(
+                        new SchedulingEffect.RecordEvent(
+                                dependency,
+                                Severity.Normal,
+                                "FollowsWorkload",
+                                "it now follows " + workload + ", and needs no policy of its own"))
+                : Optional.empty();
+    }
+
     public void clear() {
         pending.clear();
         warned.clear();
@@ -60,7 +78,7 @@ public final class UnselectedObjectReporter {
     public List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
         List<Map.Entry<ResourceKey, PendingWarning>> due =
                 pending.entrySet().stream()
-                        .filter(entry -> !entry.getValue().dueAt().isAfter(now))
+                        .takeWhile(entry -> !entry.getValue().dueAt().isAfter(now))
                         .map(entry -> Map.entry(entry.getKey(), entry.getValue()))
                         .toList();
         if (due.isEmpty()) {
@@ -103,7 +121,7 @@ public final class UnselectedObjectReporter {
     }
 
     public Optional<Instant> nextDeadline() {
-        return pending.values().stream().map(PendingWarning::dueAt).min(Instant::compareTo);
+        return pending.values().stream().map(PendingWarning::dueAt).findFirst();
     }
 
     public static String message(Document object) {
