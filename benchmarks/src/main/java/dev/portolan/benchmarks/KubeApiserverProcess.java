@@ -8,6 +8,7 @@ import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.LocalPorts;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +63,11 @@ public record KubeApiserverProcess(
                         "kube-apiserver's default namespace",
                         () -> kubeconfigIfServing(url, directory.resolve(name), token));
         return new KubeApiserverProcess(process, url, kubeconfig, clientOf(kubeconfig));
+    }
+
+    /** Returns the prefix of the server's keys in etcd. */
+    public String etcdPrefix() {
+        return "/kube-" + URI.create(url).getPort();
     }
 
     private static ControlClient clientOf(Kubeconfig kubeconfig) {

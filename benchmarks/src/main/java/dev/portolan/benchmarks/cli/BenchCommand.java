@@ -14,6 +14,7 @@ import dev.portolan.benchmarks.members.AutoscalerSuite;
 import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
 import dev.portolan.benchmarks.members.FleetSuite;
+import dev.portolan.benchmarks.members.FullMembersSuite;
 import dev.portolan.benchmarks.members.GrowthFloorSuite;
 import dev.portolan.benchmarks.members.GrowthSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
@@ -73,6 +74,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
+                    new FullMembersSuite(),
                     new GrowthFloorSuite(),
                     new StartSuite(),
                     new RealMembersSuite(),

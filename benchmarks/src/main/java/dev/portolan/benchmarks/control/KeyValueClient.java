@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * A blocking client for both etcd and Portolan's benchmark nodes. It uses plaintext gRPC and
  * spreads callers over several connections.
  */
-final class KeyValueClient implements AutoCloseable {
+public final class KeyValueClient implements AutoCloseable {
     private static final long DEADLINE_SECONDS = 20;
 
     private final List<ManagedChannel> connections;
@@ -33,7 +33,7 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /** Connects to a loopback port. */
-    static KeyValueClient connect(int port, int connections) {
+    public static KeyValueClient connect(int port, int connections) {
         return new KeyValueClient(
                 IntStream.range(0, connections)
                         .mapToObj(i ->
@@ -48,7 +48,7 @@ final class KeyValueClient implements AutoCloseable {
      *
      * @return the store's revision, which each write increments
      */
-    long put(int caller, String key, ByteString value) {
+    public long put(int caller, String key, ByteString value) {
         var request =
                 PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))

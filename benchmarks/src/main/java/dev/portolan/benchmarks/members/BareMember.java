@@ -38,10 +38,19 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
 
     /** Starts three members on one etcd, with a daemon's keys and token. */
     static List<BareMember> startThree(DaemonLauncher launcher, Closer closer) throws IOException {
+        return startThree(startEtcd(launcher, closer), launcher, closer);
+    }
+
+    static LocalEtcdCluster startEtcd(DaemonLauncher launcher, Closer closer) {
         var etcd =
                 LocalEtcdCluster.start(
                         Path.of(BenchmarkTool.ETCD.executable()), 1, launcher.directory());
         closer.register(etcd::close);
+        return etcd;
+    }
+
+    static List<BareMember> startThree(
+            LocalEtcdCluster etcd, DaemonLauncher launcher, Closer closer) throws IOException {
         List<BareMember> members = new ArrayList<>();
         for (String name : List.of("a", "b", "c")) {
             var member = new BareMember(name, KubeApiserverProcess.start(etcd, launcher));
@@ -88,9 +97,7 @@ record BareMember(String name, KubeApiserverProcess server) implements AutoClose
                         daemon.api()
                                 .find(SimulatedMembers.MEMBER_CLUSTERS + "/" + name)
                                 .map(MemberCluster::read)
-                                .filter(member ->
-                                        member.isReady()
-                                                && !member.status().nodeShapes().isEmpty()));
+                                .filter(MemberCluster::isReady));
     }
 
     /** Sets the status of a Deployment of one replica, as its controller would. */

@@ -4,9 +4,11 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Streams;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -71,6 +73,12 @@ record Story(long seed, List<Act> acts, Optional<Violation> violation, long dige
             Function<VirtualFederation, Stream<Act>> acts,
             BiConsumer<VirtualFederation, List<Act>> ending) {
         var federation = new VirtualFederation(seed, directory);
+        if (seed % 4 == 0) {
+            // A new leader writes to large members before it knows their pods.
+            var seconds = new SplittableRandom(seed);
+            federation.members.forEach(
+                    member -> member.podListTime = Duration.ofSeconds(seconds.nextInt(15)));
+        }
         List<Act> played = new ArrayList<>();
         try {
             acts.apply(federation)

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,43 @@ final class UpdateStoriesTest {
         assertThat(fewestRunning("web", BREAK, new Act.ChangeLeader(5), REPAIR)).isEqualTo(2);
 
         assertUpdated(WEB, federation.members);
+    }
+
+    @Test
+    void aNewLeaderSendsAnEditBeforeItKnowsThePodsAndStopsNone() {
+        electBeforeThePodsAreListed();
+
+        assertThat(fewestRunning("web", BREAK)).isEqualTo(3);
+        assertThat(federation.members)
+                .allSatisfy(member -> assertThat(copy(WEB, member).toJson()).contains("missing:1"));
+        assertThat(fewestRunning("web", REPAIR, new Act.Wait(1), new Act.Wait(1))).isEqualTo(2);
+        assertUpdated(WEB, federation.members);
+    }
+
+    @Test
+    void aNewLeaderScalesUpBeforeItKnowsThePodsAndDownAfterwards() {
+        electBeforeThePodsAreListed();
+
+        federation.play(Act.scale("web", 6), new Act.Wait(20));
+        assertThat(fewestRunning("web", Act.scale("web", 3))).isEqualTo(6);
+        federation.play(new Act.Wait(70));
+        assertThat(LossChecks.runningPods(federation.members, "web")).isEqualTo(3);
+    }
+
+    @Test
+    void aNewLeaderFailsOverBeforeItKnowsThePods() {
+        federation.members.forEach(member -> member.podListTime = Duration.ofHours(1));
+        federation.play(
+                new Act.ChangeLeader(1),
+                new Act.Outage("alpha", VirtualMember.Fault.POWER_OFF, 900),
+                new Act.Wait(420));
+
+        assertThat(LossChecks.runningPods(federation.members.subList(1, 3), "web")).isEqualTo(3);
+    }
+
+    private void electBeforeThePodsAreListed() {
+        federation.members.forEach(member -> member.podListTime = Duration.ofSeconds(100));
+        federation.play(new Act.ChangeLeader(1), new Act.Wait(5));
     }
 
     @Test

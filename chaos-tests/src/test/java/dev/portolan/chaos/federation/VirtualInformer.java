@@ -33,6 +33,7 @@ final class VirtualInformer implements InvocationHandler {
     private final ChangeCursor changes;
     private final Deque<StoredObject> unlisted;
     private final int halfOfList;
+    private final Instant endOfList;
     private final CompletableFuture<Void> synced = new CompletableFuture<>();
 
     /** The value that a selected object has at each path. */
@@ -52,6 +53,10 @@ final class VirtualInformer implements InvocationHandler {
         changes = new ChangeCursor(member.store::state);
         unlisted = new ArrayDeque<>(member.list(type));
         halfOfList = unlisted.size() / 2;
+        endOfList =
+                type.equals(ResourceType.PODS)
+                        ? member.clock.instant().plus(member.podListTime)
+                        : Instant.MIN;
     }
 
     @Override
@@ -100,7 +105,9 @@ final class VirtualInformer implements InvocationHandler {
         if (stopped || (synced.isDone() && !changes.hasNext()) || !member.reachesControl()) {
             return;
         }
-        boolean isSlow = rank % 2 == 0 && member.has(VirtualMember.Fault.SLOW_LISTS);
+        boolean isSlow =
+                (rank % 2 == 0 && member.has(VirtualMember.Fault.SLOW_LISTS))
+                        || member.clock.instant().isBefore(endOfList);
         while (unlisted.size() > (isSlow ? halfOfList : 0)) {
             deliver(unlisted.remove(), true);
         }

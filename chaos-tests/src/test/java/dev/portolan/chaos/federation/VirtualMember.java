@@ -65,7 +65,10 @@ final class VirtualMember {
     /** This member's part of the round-trip time to each peer. */
     int latencyMillis = 5;
 
-    private final FederationClock clock;
+    /** The time that a list of all pods takes. */
+    Duration podListTime = Duration.ZERO;
+
+    final FederationClock clock;
     private final VirtualTimeMember cluster;
     private final ChangeCursor changes;
     private final Multiset<Fault> faults = HashMultiset.create();

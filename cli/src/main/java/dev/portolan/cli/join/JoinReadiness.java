@@ -88,6 +88,7 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
         if (!member.isReady()) {
             return Optional.of(
                     member.condition(MemberCluster.READY)
+                            .or(() -> member.condition(MemberCluster.LISTED))
                             .map(Condition::message)
                             .orElse("the control cluster is connecting"));
         }

@@ -32,6 +32,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
         if (!member.isReady()) {
             String message =
                     member.condition(MemberCluster.READY)
+                            .or(() -> member.condition(MemberCluster.LISTED))
                             .map(Condition::message)
                             .orElse("the control cluster has not reached the member yet");
             return List.of(

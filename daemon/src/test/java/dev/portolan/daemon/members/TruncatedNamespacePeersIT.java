@@ -11,6 +11,7 @@ import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.informer.PodIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -23,7 +24,6 @@ import dev.portolan.propagation.desired.FederationFeed;
 import dev.portolan.propagation.imports.ImportNames;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberStatusCache;
-import dev.portolan.propagation.observe.PodIdentity;
 import dev.portolan.propagation.peers.RemotePeerReconciler;
 
 import org.junit.jupiter.api.AutoClose;

@@ -30,6 +30,19 @@ public record MemberHealth(
                     false,
                     AgentHealth.UNKNOWN);
 
+    /** The health of a new member that answers, until its objects are known. */
+    static final MemberHealth LISTING =
+            UNKNOWN.with()
+                    .reason("Listing")
+                    .message("the API server answers; reading its nodes, pods and workloads")
+                    .liveness(ProbeLiveness.ANSWERING)
+                    .build();
+
+    /** Returns true for a new member that answers, but whose objects are not known yet. */
+    public boolean isListing() {
+        return ready.isEmpty() && liveness == ProbeLiveness.ANSWERING;
+    }
+
     public static MemberHealth of(
             boolean ready, String reason, String message, ProbeLiveness liveness) {
         return new MemberHealth(

@@ -164,6 +164,11 @@ public final class MemberProber implements AutoCloseable {
         return identityVerified;
     }
 
+    /** Brings the next probe forward. Thread-safe. */
+    public void wake() {
+        wake.run();
+    }
+
     private Duration intervalAfter(MemberHealth result) {
         boolean steady =
                 result.liveness() == ProbeLiveness.ANSWERING

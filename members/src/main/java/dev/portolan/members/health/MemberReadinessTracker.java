@@ -61,6 +61,10 @@ final class MemberReadinessTracker {
             respondingSince = now;
         }
         lastSuccess = now;
+        if (!everReady && !observed) {
+            health = MemberHealth.LISTING;
+            return health;
+        }
         boolean recovering = everReady && !ready;
         if (recovering
                 && needsRecoveryPeriod

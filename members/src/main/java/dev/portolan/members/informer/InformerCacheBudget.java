@@ -72,6 +72,12 @@ public final class InformerCacheBudget {
         return admission == Admission.ACCEPTED ? charge(from, -bytes(key, before)) : admission;
     }
 
+    /** Like {@link #tryReplace}, for a pod. */
+    public synchronized Admission tryReplacePod(
+            ResourceKey key, @Nullable PodRecord before, @Nullable PodRecord after) {
+        return charge(new Account(key.namespace(), key.type()), bytes(after) - bytes(before));
+    }
+
     /**
      * A gateway's objects count for the namespace that exports, so that no tenant fills the share
      * of {@code portolan-system}.
@@ -153,11 +159,14 @@ public final class InformerCacheBudget {
     }
 
     private static long bytes(ResourceKey key, @Nullable Document object) {
-        return object == null
-                ? 0
-                : BYTES_PER_OBJECT
-                        + object.treeBytes()
-                        + key.name().length()
-                        + key.namespace().name().length();
+        return object == null ? 0 : bytes(key) + object.treeBytes();
+    }
+
+    private static long bytes(@Nullable PodRecord pod) {
+        return pod == null ? 0 : bytes(pod.key()) + pod.bytes();
+    }
+
+    private static long bytes(ResourceKey key) {
+        return (long) BYTES_PER_OBJECT + key.name().length() + key.namespace().name().length();
     }
 }

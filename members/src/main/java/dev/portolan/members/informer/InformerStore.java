@@ -1,7 +1,6 @@
 package dev.portolan.members.informer;
 
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -24,14 +23,22 @@ import java.util.stream.Stream;
  * handlers has no bound. The client reads the next event only after the store returns, which
  * applies backpressure to a fast member.
  */
-final class InformerStore extends NameOnlyItemStore {
+final class InformerStore<V> extends NameOnlyItemStore {
+    /** The method of the budget that charges a change of a cached value. */
+    @FunctionalInterface
+    interface Charge<V> {
+        InformerCacheBudget.Admission tryReplace(
+                ResourceKey key, @Nullable V before, @Nullable V after);
+    }
+
     private static final int BYTES_PER_LISTED_KEY = 96;
 
-    private final InformerCacheBudget budget;
-    private final Function<GenericKubernetesResource, Optional<Document>> reducer;
+    private final long maxBytes;
+    private final Charge<V> budget;
+    private final BiFunction<ResourceKey, GenericKubernetesResource, Optional<V>> reducer;
     private final Supplier<String> syncedVersion;
     private final Runnable onChange;
-    private volatile PersistentMap<ResourceKey, Document> objects = PersistentMap.empty();
+    private volatile PersistentMap<ResourceKey, V> objects = PersistentMap.empty();
     private volatile boolean overflowed;
 
     // guarded by this
@@ -45,19 +52,21 @@ final class InformerStore extends NameOnlyItemStore {
      */
     InformerStore(
             ResourceType type,
-            InformerCacheBudget budget,
-            Function<GenericKubernetesResource, Optional<Document>> reducer,
+            long maxBytes,
+            Charge<V> budget,
+            BiFunction<ResourceKey, GenericKubernetesResource, Optional<V>> reducer,
             Supplier<String> syncedVersion,
             Runnable onChange) {
         super(type);
         this.onChange = onChange;
+        this.maxBytes = maxBytes;
         this.budget = budget;
         this.reducer = reducer;
         this.syncedVersion = syncedVersion;
     }
 
     /** Returns the current version. */
-    Map<ResourceKey, Document> objects() {
+    Map<ResourceKey, V> objects() {
         return objects;
     }
 
@@ -91,10 +100,11 @@ final class InformerStore extends NameOnlyItemStore {
             listedKeyBytes = 0;
         }
         listedKeyBytes += BYTES_PER_LISTED_KEY + key.length();
-        if (listedKeyBytes > budget.maxBytes()) {
+        if (listedKeyBytes > maxBytes) {
             overflowed = true;
         }
-        replace(parseKey(key), reducer.apply(object).orElse(null));
+        ResourceKey parsed = parseKey(key);
+        replace(parsed, reducer.apply(parsed, object).orElse(null));
     }
 
     /** Returns null, so that the informer queues no event. */
@@ -132,7 +142,7 @@ final class InformerStore extends NameOnlyItemStore {
      * Stores an object, or removes it if it is null. If only its namespace is over budget, the
      * change is dropped and the store stays usable.
      */
-    private synchronized void replace(ResourceKey key, @Nullable Document object) {
+    private synchronized void replace(ResourceKey key, @Nullable V object) {
         if (closed || overflowed) {
             return;
         }

@@ -20,11 +20,13 @@ import java.util.Set;
 /**
  * An immutable version of one member cluster's informer caches. It is not atomic across types.
  *
- * @param synced whether all caches have synced; until then, a missing object may still exist
+ * @param pods empty until they are listed
+ * @param synced whether all other caches have synced; until then, a missing object may still exist
  * @param unwatchableTypes types that cannot be listed, each with the reason and the remedy
  */
 public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
+        Optional<Map<ResourceKey, PodRecord>> pods,
         boolean synced,
         Map<ResourceType, WatchFailure> unwatchableTypes) {
 
@@ -34,25 +36,46 @@ public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();
         objects.forEach((type, byKey) -> copy.put(type, PersistentMap.copyOf(byKey)));
         objects = Map.copyOf(copy);
+        pods = pods.map(PersistentMap::copyOf);
         unwatchableTypes = Map.copyOf(unwatchableTypes);
     }
 
-    /** Creates a snapshot without unwatchable types. */
+    /** Creates a snapshot without pods and unwatchable types. */
     public MemberSnapshot(Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
-        this(objects, synced, Map.of());
+        this(objects, Optional.empty(), synced, Map.of());
     }
 
     public Collection<Document> all(ResourceType type) {
         return objects.getOrDefault(type, Map.of()).values();
     }
 
+    /** Returns the types that have been listed. */
+    public Set<ResourceType> types() {
+        return pods.isEmpty()
+                ? objects.keySet()
+                : Sets.union(objects.keySet(), Set.of(ResourceType.PODS));
+    }
+
+    public Optional<PodRecord> findPod(ResourceKey key) {
+        return key.type().equals(ResourceType.PODS)
+                ? pods.map(all -> all.get(key))
+                : Optional.empty();
+    }
+
+    /** Returns an object or, for a pod, {@link PodRecord#object}. */
     public Optional<Document> find(ResourceKey key) {
+        if (pods.isPresent() && key.type().equals(ResourceType.PODS)) {
+            return findPod(key).flatMap(PodRecord::object);
+        }
         return Optional.ofNullable(objects.getOrDefault(key.type(), Map.of()).get(key));
     }
 
     /** Returns the keys of the objects that differ in an earlier version. */
     public Set<ResourceKey> changedSince(MemberSnapshot before) {
-        Set<ResourceKey> changed = new HashSet<>();
+        Set<ResourceKey> changed =
+                new HashSet<>(
+                        PersistentMap.changedKeys(
+                                before.pods.orElse(Map.of()), pods.orElse(Map.of())));
         for (ResourceType type : Sets.union(objects.keySet(), before.objects.keySet())) {
             changed.addAll(
                     PersistentMap.changedKeys(

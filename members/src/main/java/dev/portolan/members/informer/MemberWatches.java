@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 
 /**
  * A set of informer caches of one member, at most one for each type. One thread at a time starts
@@ -35,7 +36,7 @@ public final class MemberWatches implements AutoCloseable {
     }
 
     private record Entry(
-            ResourceWatch watch,
+            ResourceWatch<Document> watch,
             ApiCatalog.Resource resource,
             Map<String, String> labels,
             SyncRequirement requirement) {
@@ -56,6 +57,7 @@ public final class MemberWatches implements AutoCloseable {
     private volatile InformerCacheBudget budget;
     private final Map<ResourceType, Entry> watches = new ConcurrentHashMap<>();
     private final Set<ResourceType> requestedTypes = ConcurrentHashMap.newKeySet();
+    private volatile Optional<ResourceWatch<PodRecord>> pods = Optional.empty();
 
     public MemberWatches(MemberConnection connection, FleetCacheUsage fleetUsage) {
         this.connection = connection;
@@ -83,15 +85,41 @@ public final class MemberWatches implements AutoCloseable {
         connection
                 .knownResource(type)
                 .ifPresent(resource -> {
-                    var watch = new ResourceWatch(connection, resource, scope, budget, onChange);
+                    var watch = ResourceWatch.of(connection, resource, scope, budget, onChange);
                     watches.put(type, new Entry(watch, resource, scope.labels(), requirement));
                     watch.start();
                 });
     }
 
+    /**
+     * Starts to watch all pods as records. Their list is required, but snapshots go on without it.
+     *
+     * @param reducer returns empty to ignore a pod
+     * @param onChange called after the first list, and after every later change; must not block
+     */
+    public void watchPods(
+            BiFunction<ResourceKey, Document, Optional<PodRecord>> reducer, Runnable onChange) {
+        if (pods.isEmpty()) {
+            Runnable ifListed = () -> pods().ifPresent(_ -> onChange.run());
+            pods =
+                    connection
+                            .knownResource(ResourceType.PODS)
+                            .map(resource ->
+                                    ResourceWatch.ofPods(
+                                            connection, resource, reducer, budget, ifListed));
+            pods.ifPresent(ResourceWatch::start);
+        }
+    }
+
+    /** Returns the cache of {@link #watchPods}; empty until they are listed. */
+    public Optional<Map<ResourceKey, PodRecord>> pods() {
+        return pods.filter(ResourceWatch::isSynced).map(ResourceWatch::objects);
+    }
+
     /** Returns true if a watch has ended because the caches exceeded their memory budget. */
     public boolean hasOverflowed() {
-        return watches.values().stream().anyMatch(entry -> entry.watch().hasOverflowed());
+        return watches.values().stream().anyMatch(entry -> entry.watch().hasOverflowed())
+                || pods.filter(ResourceWatch::hasOverflowed).isPresent();
     }
 
     public InformerCacheBudget budget() {
@@ -145,7 +173,7 @@ public final class MemberWatches implements AutoCloseable {
                                                         : failure.message())));
             }
         }
-        return new MemberSnapshot(objects, synced, unwatchable);
+        return new MemberSnapshot(objects, pods(), synced, unwatchable);
     }
 
     /**
@@ -161,7 +189,9 @@ public final class MemberWatches implements AutoCloseable {
     /** Returns true if an object is in a cache. */
     public boolean contains(ResourceKey key) {
         Entry entry = watches.get(key.type());
-        return entry != null && entry.watch().objects().containsKey(key);
+        return entry == null
+                ? pods().orElse(Map.of()).containsKey(key)
+                : entry.watch().objects().containsKey(key);
     }
 
     /** Copies the cache of one type. */
@@ -175,7 +205,8 @@ public final class MemberWatches implements AutoCloseable {
         return watches.values().stream()
                 .filter(Entry::isRequired)
                 .flatMap(entry -> entry.watch().listFailure().stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> pods.flatMap(ResourceWatch::listFailure));
     }
 
     /** Stops and forgets all watches; {@link #watch} may start them again. */
@@ -183,6 +214,8 @@ public final class MemberWatches implements AutoCloseable {
     public void close() {
         watches.values().forEach(entry -> entry.watch().stop());
         watches.clear();
+        pods.ifPresent(ResourceWatch::stop);
+        pods = Optional.empty();
         requestedTypes.clear();
         budget = new InformerCacheBudget(budget.maxBytes(), fleetUsage);
     }

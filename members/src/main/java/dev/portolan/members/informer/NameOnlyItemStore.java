@@ -1,5 +1,6 @@
 package dev.portolan.members.informer;
 
+import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -10,6 +11,8 @@ import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 
 /** A store for a fabric8 informer whose lookups return only an object's namespace and name. */
 public abstract class NameOnlyItemStore implements ItemStore<GenericKubernetesResource> {
+    private static final WeakInterner NAMESPACES = new WeakInterner();
+
     protected final ResourceType type;
 
     protected NameOnlyItemStore(ResourceType type) {
@@ -30,7 +33,9 @@ public abstract class NameOnlyItemStore implements ItemStore<GenericKubernetesRe
     protected ResourceKey parseKey(String key) {
         int slash = key.indexOf('/');
         return new ResourceKey(
-                type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
+                type,
+                NAMESPACES.intern(Namespace.of(key.substring(0, slash))),
+                key.substring(slash + 1));
     }
 
     protected static GenericKubernetesResource nameOnlyObject(ResourceKey key) {

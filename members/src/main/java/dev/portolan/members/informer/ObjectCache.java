@@ -24,10 +24,10 @@ public final class ObjectCache implements AutoCloseable {
      */
     private static final Duration RELIST_INTERVAL = Duration.ofSeconds(30);
 
-    private final Supplier<ResourceWatch> watches;
+    private final Supplier<ResourceWatch<Document>> watches;
 
     // guarded by this
-    private ResourceWatch watch;
+    private ResourceWatch<Document> watch;
     private long startNanos;
     private boolean closed;
 
@@ -57,7 +57,7 @@ public final class ObjectCache implements AutoCloseable {
                                     Map.of(),
                                     fields,
                                     reducing(budget, reducer, essential));
-                    return new ResourceWatch(connection, resource, scope, budget, () -> {});
+                    return ResourceWatch.of(connection, resource, scope, budget, () -> {});
                 };
         start();
     }

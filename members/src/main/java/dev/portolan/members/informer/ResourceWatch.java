@@ -21,10 +21,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The informer cache of one resource type in one member. Safe for use by many threads. */
-public final class ResourceWatch {
+public final class ResourceWatch<V> {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceWatch.class);
 
     /** Objects in a list page, as in client-go. */
@@ -66,7 +67,7 @@ public final class ResourceWatch {
     private final ResourceType type;
     private final Runnable onChange;
     private final SharedIndexInformer<GenericKubernetesResource> informer;
-    private final InformerStore store;
+    private final InformerStore<V> store;
     private final AtomicBoolean stopping = new AtomicBoolean();
 
     private volatile boolean failedOnce;
@@ -76,11 +77,46 @@ public final class ResourceWatch {
     /**
      * @param onChange called after every change; must not block
      */
-    ResourceWatch(
+    static ResourceWatch<Document> of(
             MemberConnection connection,
             ApiCatalog.Resource resource,
             Scope scope,
             InformerCacheBudget budget,
+            Runnable onChange) {
+        return new ResourceWatch<>(
+                connection,
+                resource,
+                scope,
+                (_, object) -> scope.reducer().apply(object),
+                budget.maxBytes(),
+                budget::tryReplace,
+                onChange);
+    }
+
+    /** Returns a cache of all pods. */
+    static ResourceWatch<PodRecord> ofPods(
+            MemberConnection connection,
+            ApiCatalog.Resource resource,
+            BiFunction<ResourceKey, Document, Optional<PodRecord>> reducer,
+            InformerCacheBudget budget,
+            Runnable onChange) {
+        return new ResourceWatch<>(
+                connection,
+                resource,
+                Scope.labelled(Map.of()),
+                reducer,
+                budget.maxBytes(),
+                budget::tryReplacePod,
+                onChange);
+    }
+
+    private ResourceWatch(
+            MemberConnection connection,
+            ApiCatalog.Resource resource,
+            Scope scope,
+            BiFunction<ResourceKey, Document, Optional<V>> reducer,
+            long maxBytes,
+            InformerStore.Charge<V> budget,
             Runnable onChange) {
 
         this.connection = connection;
@@ -106,10 +142,12 @@ public final class ResourceWatch {
                         .withLimit(PAGE_SIZE)
                         .runnableInformer(0);
         store =
-                new InformerStore(
+                new InformerStore<>(
                         type,
+                        maxBytes,
                         budget,
-                        object -> scope.reducer().apply(DocumentSerialization.documentOf(object)),
+                        (key, object) ->
+                                reducer.apply(key, DocumentSerialization.documentOf(object)),
                         // Not isWatching(), which throws if the first event overtakes its request.
                         () -> Objects.requireNonNullElse(informer.lastSyncResourceVersion(), ""),
                         this::changed);
@@ -137,7 +175,7 @@ public final class ResourceWatch {
     }
 
     /** Returns the current version of the cache. */
-    Map<ResourceKey, Document> objects() {
+    Map<ResourceKey, V> objects() {
         return store.objects();
     }
 

@@ -1,6 +1,7 @@
 package dev.portolan.members.summary;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
@@ -16,6 +17,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
@@ -28,11 +30,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * Computes a member cluster's {@link MemberInventory}, its capacity for scheduling, from its nodes,
@@ -107,7 +107,7 @@ public final class InventoryCollector {
     private record Count(Optional<NodeShape> shape, ResourceVector foreign) {}
 
     private final Map<ResourceKey, PodLoad> pods = new HashMap<>();
-    private final NavigableMap<ResourceKey, String> invalidPods = new TreeMap<>();
+
     private final Map<String, Load> loads = new HashMap<>();
     private final Map<String, Count> counts = new HashMap<>();
     private final Map<String, Optional<NumaTopology>> topologies = new HashMap<>();
@@ -125,11 +125,9 @@ public final class InventoryCollector {
     private @Nullable MemberInventory inventory;
 
     /** Notes that an object other than a pod has changed. */
-    public void onChanged(ResourceKey key, Optional<Document> before, Optional<Document> after) {
+    public void onChanged(ResourceKey key) {
         ResourceType type = key.type();
-        if (type.equals(ResourceType.NODES)
-                && !before.map(InventoryCollector::fieldsOf)
-                        .equals(after.map(InventoryCollector::fieldsOf))) {
+        if (type.equals(ResourceType.NODES)) {
             nodes = null;
             outdatedNodes.add(key.name());
         } else if (type.equals(NodeTopologies.TYPE)) {
@@ -146,33 +144,38 @@ public final class InventoryCollector {
         }
     }
 
-    /** Returns all that the inventory reads of a node, whose heartbeats change other fields. */
-    private static List<Object> fieldsOf(Document node) {
-        return List.of(
-                node.at("metadata", "labels"),
-                node.at("spec"),
-                node.at("status", "allocatable"),
-                ObjectFields.isReady(node));
+    /** Returns the fields of a node that are worth caching. Its heartbeats change none of them. */
+    public static Document reduceNode(Document node) {
+        return Document.empty()
+                .edit(root -> {
+                    ObjectNode labels =
+                            root.putObject("metadata").put("name", node.name()).putObject("labels");
+                    node.at("metadata", "labels").forEachEntry(labels::set);
+                    root.putObject("spec")
+                            .put("unschedulable", node.at("spec", "unschedulable").asBoolean())
+                            .putArray("taints")
+                            .addAll(node.items("spec", "taints"));
+                    ObjectNode status = root.putObject("status");
+                    node.at("status", "allocatable")
+                            .forEachEntry(status.putObject("allocatable")::set);
+                    status.putArray("conditions")
+                            .addObject()
+                            .put("type", "Ready")
+                            .put("status", ObjectFields.conditionStatus(node, "Ready"));
+                });
     }
 
     /**
      * Notes that a pod has changed.
      *
-     * @param reader returns empty if the pod holds no capacity, and throws {@link
-     *     IllegalArgumentException} if it is invalid
+     * @param after empty if the pod holds no capacity
      */
-    public void onPodChanged(ResourceKey key, Supplier<Optional<PodLoad>> reader) {
+    public void onPodChanged(ResourceKey key, Optional<PodLoad> after) {
         Optional<PodLoad> before = Optional.ofNullable(pods.get(key));
-        invalidPods.remove(key);
-        try {
-            Optional<PodLoad> after = reader.get();
-            if (!after.equals(before)) {
-                before.ifPresent(pod -> add(pod, -1));
-                after.ifPresent(pod -> add(pod, 1));
-                pods.compute(key, (_, _) -> after.orElse(null));
-            }
-        } catch (IllegalArgumentException e) {
-            invalidPods.put(key, String.valueOf(e.getMessage()));
+        if (!after.equals(before)) {
+            before.ifPresent(pod -> add(pod, -1));
+            after.ifPresent(pod -> add(pod, 1));
+            pods.compute(key, (_, _) -> after.orElse(null));
         }
     }
 
@@ -187,9 +190,7 @@ public final class InventoryCollector {
 
     public MemberInventory.Validation collect(
             MemberSnapshot snapshot, String version, Set<String> apis) {
-        if (!invalidPods.isEmpty()) {
-            return new MemberInventory.Quarantined(invalidPods.firstEntry().getValue());
-        }
+
         try {
             return new MemberInventory.Valid(summarize(snapshot, version, apis));
         } catch (IllegalArgumentException | ArithmeticException e) {
@@ -300,7 +301,13 @@ public final class InventoryCollector {
 
     private static ResourceVector allocatableOf(Document node) {
         try {
-            return PodRequests.parseResourceList(node.at("status", "allocatable"));
+            ResourceVector amounts = ResourceVector.parse(node.textMap("status", "allocatable"));
+            if (!amounts.max(ResourceVector.ZERO).equals(amounts)) {
+                throw new IllegalArgumentException(
+                        "resource quantities must not be negative: "
+                                + MessageText.pairs(amounts.toResourceList()));
+            }
+            return amounts;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("node " + node.name() + ": " + e.getMessage(), e);
         }

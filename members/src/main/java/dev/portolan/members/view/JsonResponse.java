@@ -64,6 +64,12 @@ public final class JsonResponse implements AutoCloseable {
         return response.header(name);
     }
 
+    /** Limits the time for the whole body, as {@link #document()} does. */
+    JsonResponse withDeadline() {
+        body.endNanos = OptionalLong.of(System.nanoTime() + DOCUMENT_TIMEOUT.toNanos());
+        return this;
+    }
+
     /** Reads the body as one object. */
     public Document document() throws InterruptedException {
         return document(DOCUMENT_TIMEOUT);

@@ -15,16 +15,22 @@ import dev.portolan.model.view.MemberObjectSource;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists, watches and changes members' objects, and finds the template behind each. */
 final class MemberObjectReader implements MemberObjectSource {
     private static final int PAGE_SIZE = 500;
+
+    /** The memory of a page that a request holds. It has room for the largest object. */
+    private static final long MAX_PAGE_BYTES = 8 << 20;
 
     /** The time until the next list, which also refreshes the owners. */
     private static final Duration WATCH_DURATION = Duration.ofMinutes(10);
@@ -62,7 +68,7 @@ final class MemberObjectReader implements MemberObjectSource {
         String path = resource(type).path(namespace.name(), "");
         JsonResponse.ObjectConsumer objects =
                 object -> listener.onObject(resolve(member, type, object, owners));
-        String resourceVersion = list(link, path, objects);
+        String resourceVersion = listAll(link, path, listener, objects);
         listener.onListed();
         String query = "?watch=true&timeoutSeconds=" + WATCH_DURATION.toSeconds();
         try (JsonResponse watch =
@@ -89,14 +95,15 @@ final class MemberObjectReader implements MemberObjectSource {
     }
 
     /** Reads all pages, and returns the list's resourceVersion. */
-    private static String list(MemberLink link, String path, JsonResponse.ObjectConsumer objects)
+    private static String listAll(
+            MemberLink link, String path, Listener listener, JsonResponse.ObjectConsumer objects)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + WATCH_DURATION.toNanos();
         String continueToken = "";
         while (System.nanoTime() - deadlineNanos < 0) {
-            String next = continueToken.isEmpty() ? "" : "&continue=" + encode(continueToken);
-            try (JsonResponse page = link.get(path + "?limit=" + PAGE_SIZE + next)) {
+            try (JsonResponse page = link.get(path + pageQuery(PAGE_SIZE, continueToken))) {
                 link.requireSuccess(page);
+                listener.onPage();
                 Document list = page.forEachItem("items", Set.of("metadata"), objects);
                 continueToken = list.text("metadata", "continue");
                 if (continueToken.isEmpty()) {
@@ -108,6 +115,61 @@ final class MemberObjectReader implements MemberObjectSource {
                 link.member(),
                 "the list did not end within " + WATCH_DURATION.toMinutes() + " minutes");
     }
+
+    private static String pageQuery(int limit, String continueToken) {
+        return "?limit="
+                + limit
+                + (continueToken.isEmpty() ? "" : "&continue=" + encode(continueToken));
+    }
+
+    @Override
+    public Page list(ClusterName member, PageRequest request) throws InterruptedException {
+        MemberLink link = links.to(member);
+        int limit = Math.min(request.limit(), PAGE_SIZE);
+        while (limit > 0) {
+            List<MemberObject> items = new ArrayList<>();
+            try {
+                return new Page(items, readPage(link, request, limit, items));
+            } catch (PageTooLarge _) {
+                limit = Math.min(items.size(), limit / 2);
+            }
+        }
+        throw MemberException.refused(member, "its API server ignores the limit of a list");
+    }
+
+    /** Adds the objects of a page to a list, and returns the token for the next. */
+    private static String readPage(
+            MemberLink link, PageRequest request, int limit, List<MemberObject> items)
+            throws InterruptedException {
+        ApiCatalog.Resource resource = resource(request.type());
+        Namespace namespace = request.namespace();
+        var owners = new OwnerChains(link, Optional.of(namespace).filter(one -> !one.isNone()));
+        var bytes = new AtomicLong();
+        JsonResponse.ObjectConsumer collect =
+                item -> {
+                    Document content = resource.withKind(item).pack();
+                    if (bytes.addAndGet(content.memoryBytes()) > MAX_PAGE_BYTES
+                            || items.size() == limit) {
+                        throw new PageTooLarge();
+                    }
+                    items.add(
+                            new MemberObject(
+                                    link.member(),
+                                    content,
+                                    request.findsTemplates()
+                                            ? owners.templateOf(content)
+                                            : Optional.empty()));
+                };
+        try (JsonResponse page =
+                link.get(resource.path(namespace.name(), "") + pageQuery(limit, request.after()))) {
+            link.requireSuccess(page);
+            return page.withDeadline()
+                    .forEachItem("items", Set.of("metadata"), collect)
+                    .text("metadata", "continue");
+        }
+    }
+
+    private static final class PageTooLarge extends RuntimeException {}
 
     @Override
     public Optional<MemberObject> get(ClusterName member, ResourceKey key)

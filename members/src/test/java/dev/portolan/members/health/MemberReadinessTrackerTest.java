@@ -33,7 +33,14 @@ class MemberReadinessTrackerTest {
     @Test
     void firstReadinessNeedsNoRecoveryPeriod() {
         assertThat(failAt(0).ready()).contains(false);
-        assertThat(tracker.recordSuccess(false, START).acceptsWrites()).isTrue();
+        assertThat(tracker.recordSuccess(true, START).acceptsWrites()).isTrue();
+    }
+
+    @Test
+    void aNewMemberIsNeitherReadyNorLostUntilItIsListed() {
+        MemberHealth health = tracker.recordSuccess(false, START.plusSeconds(600));
+        assertThat(health.ready()).isEmpty();
+        assertThat(health.isListing()).isTrue();
     }
 
     @Test

@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -48,12 +50,10 @@ class InformerLimitsTest {
     @Test
     void theKeysOfOneListCountUntilItEnds() {
         var store =
-                new InformerStore(
-                        ResourceType.PODS,
+                newStore(
                         new InformerCacheBudget(50_000, new FleetCacheUsage()),
                         _ -> Optional.empty(),
-                        versions::toString,
-                        () -> {});
+                        versions::toString);
         var pod = new GenericKubernetesResource();
 
         for (int list = 0; list < 3; list++) {
@@ -69,13 +69,7 @@ class InformerLimitsTest {
     @Test
     void oneNamespaceCannotFillAMembersCache() {
         var budget = new InformerCacheBudget(50_000, new FleetCacheUsage());
-        var store =
-                new InformerStore(
-                        ResourceType.PODS,
-                        budget,
-                        _ -> Optional.of(Document.empty()),
-                        this::nextVersion,
-                        () -> {});
+        var store = newStore(budget, _ -> Optional.of(Document.empty()), this::nextVersion);
         var pod = new GenericKubernetesResource();
 
         IntStream.range(0, 1_000).forEach(i -> store.put("noisy/" + i, pod));
@@ -103,18 +97,16 @@ class InformerLimitsTest {
                 Stream.generate(() -> new InformerCacheBudget(maxBytes, fleetUsage))
                         .limit(20)
                         .toList();
-        List<InformerStore> members =
+        List<InformerStore<Document>> members =
                 budgets.stream()
                         .map(budget ->
-                                new InformerStore(
-                                        ResourceType.PODS,
+                                newStore(
                                         budget,
                                         _ -> Optional.of(Document.empty()),
-                                        this::nextVersion,
-                                        () -> {}))
+                                        this::nextVersion))
                         .toList();
 
-        for (InformerStore member : members) {
+        for (var member : members) {
             IntStream.range(0, 1_000).forEach(i -> member.put("noisy/" + i, pod));
             member.put("shop/0", pod);
         }
@@ -164,7 +156,7 @@ class InformerLimitsTest {
                                         credentials),
                                 timeout)) {
             var watch =
-                    new ResourceWatch(
+                    ResourceWatch.of(
                             member,
                             new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
                             ResourceWatch.Scope.labelled(Map.of()),
@@ -239,7 +231,7 @@ class InformerLimitsTest {
                                         credentials),
                                 timeout)) {
             var watch =
-                    new ResourceWatch(
+                    ResourceWatch.of(
                             member,
                             new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
                             ResourceWatch.Scope.NAMES_ONLY,
@@ -273,12 +265,10 @@ class InformerLimitsTest {
         var budget = new InformerCacheBudget(50_000, new FleetCacheUsage());
         var reducer = ObjectCache.reducing(budget, Optional::of, pod -> pod.has("status"));
         var store =
-                new InformerStore(
-                        ResourceType.PODS,
+                newStore(
                         budget,
                         pod -> reducer.apply(Json.document(pod.getAdditionalProperties())),
-                        this::nextVersion,
-                        () -> {});
+                        this::nextVersion);
         var started = new GenericKubernetesResource();
         started.setAdditionalProperty("status", "started");
 
@@ -300,5 +290,18 @@ class InformerLimitsTest {
 
     private static ResourceKey key(ResourceType type, String namespace, int name) {
         return new ResourceKey(type, Namespace.of(namespace), Integer.toString(name));
+    }
+
+    private static InformerStore<Document> newStore(
+            InformerCacheBudget budget,
+            Function<GenericKubernetesResource, Optional<Document>> reducer,
+            Supplier<String> version) {
+        return new InformerStore<>(
+                ResourceType.PODS,
+                budget.maxBytes(),
+                budget::tryReplace,
+                (_, pod) -> reducer.apply(pod),
+                version,
+                () -> {});
     }
 }

@@ -1,12 +1,13 @@
 package dev.portolan.model.cel;
 
+import dev.cel.common.ast.CelExpr;
 import dev.portolan.model.resource.MessageText;
 
 /**
  * An expression that does not compile, or an evaluation that failed. The message is for the author
  * of the expression. It has no stack trace, because errors are ordinary values in CEL.
  */
-public sealed class CelException extends RuntimeException permits CelException.BudgetExceeded {
+public sealed class CelException extends RuntimeException {
     public CelException(String message) {
         super(MessageText.abbreviate(message), null, false, false);
     }
@@ -19,6 +20,32 @@ public sealed class CelException extends RuntimeException permits CelException.B
     public static final class BudgetExceeded extends CelException {
         BudgetExceeded(String message) {
             super(message);
+        }
+    }
+
+    /** The selection of a missing field. Its message is that of Kubernetes, which names no path. */
+    public static final class NoSuchField extends CelException {
+        private final transient CelExpr.CelSelect selection;
+
+        NoSuchField(CelExpr.CelSelect selection) {
+            super("no such key: " + selection.field());
+            this.selection = selection;
+        }
+
+        /** Returns the field as the expression writes it, such as {@code job.template.spec}. */
+        public String path() {
+            return pathOf(selection);
+        }
+
+        private static String pathOf(CelExpr.CelSelect select) {
+            CelExpr operand = select.operand();
+            String parent =
+                    switch (operand.getKind()) {
+                        case SELECT -> pathOf(operand.select());
+                        case IDENT -> operand.ident().name();
+                        default -> "";
+                    };
+            return parent + "." + select.field();
         }
     }
 }

@@ -124,19 +124,22 @@ final class Evaluation {
         Object operand = evaluate(select.operand());
         return select.testOnly()
                 ? find(operand, select.field()) != null
-                : index(operand, select.field());
+                : require(operand, select.field(), () -> new CelException.NoSuchField(select));
     }
 
     private Object index(Object container, Object key) {
+        String problem = container instanceof List<?> ? "index out of bounds: " : "no such key: ";
+        return require(container, key, () -> new CelException(problem + key));
+    }
+
+    private Object require(Object container, Object key, Supplier<CelException> missing) {
         Object found = find(container, key);
         if (container instanceof Optional<?>) {
             return Optional.ofNullable(found);
         }
         if (found == null) {
             budget.chargeText(CelValues.textLength(key));
-            throw new CelException(
-                    (container instanceof List<?> ? "index out of bounds: " : "no such key: ")
-                            + key);
+            throw missing.get();
         }
         return found;
     }

@@ -28,6 +28,9 @@ public record MemberCluster(
     /** Condition type: the control cluster can observe and change the member. */
     public static final String READY = "Ready";
 
+    /** Condition type: False while the objects of a new member are read, and then absent. */
+    public static final String LISTED = "Listed";
+
     /** Condition type: the member's agent renews its heartbeat. */
     public static final String AGENT_READY = "AgentReady";
 

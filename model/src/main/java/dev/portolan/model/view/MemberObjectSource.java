@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,9 @@ public interface MemberObjectSource {
      */
     void listAndWatch(ClusterName member, ResourceType type, Namespace namespace, Listener listener)
             throws InterruptedException;
+
+    /** Reads one page of a collection. A page of large objects has fewer than the limit. */
+    Page list(ClusterName member, PageRequest request) throws InterruptedException;
 
     /** Reads an object and its owners from the member, without a cache. */
     Optional<MemberObject> get(ClusterName member, ResourceKey key) throws InterruptedException;
@@ -52,8 +56,31 @@ public interface MemberObjectSource {
         }
     }
 
+    /**
+     * A request for one page.
+     *
+     * @param after the member's token from the previous page; empty for the first
+     * @param findsTemplates whether to follow the objects' owners, which takes further requests
+     */
+    record PageRequest(
+            ResourceType type,
+            Namespace namespace,
+            String after,
+            int limit,
+            boolean findsTemplates) {}
+
+    /**
+     * One page of a member's collection.
+     *
+     * @param next the member's {@code continue} token; empty on the last page
+     */
+    record Page(List<MemberObject> items, String next) {}
+
     /** The receiver of one list and the changes after it. */
     interface Listener {
+        /** Signals that the member has answered with a page, whose objects follow. */
+        void onPage();
+
         /** Receives an object that was listed, added or modified. */
         void onObject(MemberObject object);
 

@@ -335,6 +335,8 @@ public record WorkloadInterpreter(
             InterpreterExpression expression, Map<String, JsonNode> variables) {
         try {
             return expression.evaluate(source.spec(), variables);
+        } catch (CelException.NoSuchField e) {
+            throw failure(expression, e.path() + " is not set");
         } catch (CelException e) {
             throw failure(expression, String.valueOf(e.getMessage()));
         }

@@ -56,6 +56,16 @@ class WorkloadInterpreterTest {
     }
 
     @Test
+    void aMissingFieldIsNamedWithItsPath() {
+        WorkloadInterpreter interpreter =
+                interpreter(
+                        "parts",
+                        "[object.spec].map(job, {'count': 1, 'template': job.pods.template})");
+        assertThatThrownBy(() -> interpreter.parts(PROXY))
+                .hasMessageEndingWith("job.pods.template is not set");
+    }
+
+    @Test
     void requestsCannotDependOnTheStatus() {
         assertThatThrownBy(
                         () -> cpu(interpreter("requests", "{'cpu': object.status.serving}"), PROXY))

@@ -75,7 +75,8 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     public List<Subscription> subscribe(Consumer<CopyKey> enqueue) {
         return List.of(
                 leader.feed().subscribe(this::onFederationChanged),
-                leader.views().subscribe(change -> onViewChanged(change, enqueue)),
+                leader.views()
+                        .subscribe(change -> onViewChanged(change.includingPreliminary(), enqueue)),
                 connections.apply(name ->
                         Optional.ofNullable(members.get(name))
                                 .ifPresent(member -> member.copies().retryFailures())));
@@ -182,6 +183,14 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                             attempt.holds(),
                             leader.clock().instant());
             state = step.state();
+            if (!attempt.view().observed()
+                    && PodListRule.needsPods(key.object(), attempt.snapshot(), attempt.view())) {
+                // A write stays pending, so that no object of a later tier overtakes it.
+                if (step.plan().action() instanceof CopyPlan.Nothing) {
+                    member.copies().discard(attempt);
+                }
+                return ReconcileResult.DONE;
+            }
             if (step.plan().writes()) {
                 if (!member.copies().tryWrite(attempt, step.plan().deletes())) {
                     return ReconcileResult.DONE;

@@ -67,6 +67,6 @@ final class FormerMembers {
                         ready
                                 && (!view.observed()
                                         || view.truncatedNamespaces().contains(namespace)))
-                .orElseGet(stored::isReady);
+                .orElseGet(() -> stored.isReady() || view.health().isListing());
     }
 }

@@ -85,7 +85,7 @@ final class MemberCopies {
     }
 
     synchronized void onViewChanged(ViewChange change) {
-        boolean wasWritable = isWritable();
+        boolean wasWritable = isWritable() && view.observed() == change.after().observed();
         view = change.after();
         if (!change.types().isEmpty()) {
             retryFailures();
@@ -155,7 +155,7 @@ final class MemberCopies {
 
     private static boolean isWritable(FederationSnapshot snapshot, MemberView view) {
         return view.health().acceptsWrites()
-                && view.observed()
+                && (view.observed() || (view.preliminary().isPresent() && !isStale(snapshot)))
                 && (!isStale(snapshot) || knowsEndpoints(snapshot, view.member()))
                 && view.derivedObjects().isPresent()
                 && snapshot.members().containsKey(view.member());
@@ -184,7 +184,7 @@ final class MemberCopies {
     /** Returns the inputs for an object; empty while the member takes no writes. */
     synchronized Optional<Attempt> begin(ResourceKey key) {
         order.onStarted(key);
-        if (isWritable() && isStale(snapshot) && !servesTraffic(key)) {
+        if (isWritable() && isSkipped(key)) {
             order.onReconciled(key, order.latestChange());
             return Optional.empty();
         }
@@ -198,6 +198,21 @@ final class MemberCopies {
                                 holdsIn(key.namespace()),
                                 order.latestChange()))
                 : Optional.empty();
+    }
+
+    /** A full pass follows the end of a stale state, and the first list of the pods. */
+    private boolean isSkipped(ResourceKey key) {
+        if (isStale(snapshot)) {
+            return !servesTraffic(key);
+        }
+        return !view.observed()
+                && !snapshot.intents().membersOf(key).contains(view.member())
+                && !snapshot.intents().isPrerequisite(key, view.member());
+    }
+
+    /** Ends an attempt without recording its plan. */
+    synchronized void discard(Attempt attempt) {
+        order.onReconciled(attempt.key(), attempt.change());
     }
 
     private boolean servesTraffic(ResourceKey key) {
@@ -216,7 +231,10 @@ final class MemberCopies {
     synchronized Optional<Attempt> inspect(
             ResourceKey key, FederationSnapshot latest, MemberView latestView) {
         CopyState state = states.getOrDefault(key, CopyState.EMPTY);
-        return isWritable(latest, latestView) && !isStale(latest) && !order.pending().contains(key)
+        return latestView.observed()
+                        && isWritable(latest, latestView)
+                        && !isStale(latest)
+                        && !order.pending().contains(key)
                 ? Optional.of(
                         new Attempt(
                                 key,
@@ -265,7 +283,7 @@ final class MemberCopies {
             }
         }
         order.onReconciled(key, attempt.change());
-        return unplanned.remove(key) && unplanned.isEmpty();
+        return attempt.view().observed() && unplanned.remove(key) && unplanned.isEmpty();
     }
 
     /** Returns the message of an object's last write, if that has failed. */

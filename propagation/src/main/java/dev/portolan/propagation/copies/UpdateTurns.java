@@ -133,7 +133,8 @@ final class UpdateTurns {
                     Sets.union(leader.views().holdersOf(key), desired.shares().keySet())) {
                 // A write is forgotten after the view shows it, so the view is read second.
                 int granted = unseenAllowance(name, key);
-                MemberView view = leader.views().view(name);
+                MemberView seen = leader.views().view(name);
+                MemberView view = name.equals(member) ? seen.includingPreliminary() : seen;
                 snapshot.members()
                         .find(name)
                         .map(FederationSnapshot.Member::cluster)

@@ -3,6 +3,7 @@ package dev.portolan.propagation.observe;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.members.UpdateLimits;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.StatefulSetOrdinals;
@@ -22,17 +23,18 @@ import java.util.function.Predicate;
  *     False under a partition, where no update completes
  */
 public record BlockingPod(String name, String uid, boolean isAbandoned) {
-    static final String REVISION_LABEL = "controller-revision-hash";
 
     /** Returns the blocking pods of a copy, by name; none if it is no StatefulSet. */
-    static List<BlockingPod> find(Document copy, List<Document> pods) {
+    static List<BlockingPod> find(Document copy, List<PodRecord> pods) {
         if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
                 || !copy.text("spec", "updateStrategy", "type").equals("RollingUpdate")) {
             return List.of();
         }
         String current = copy.text("status", "currentRevision");
-        Predicate<Document> isAbandoned =
-                pod -> StatefulSetOrdinals.partition(copy) == 0 && !revision(pod).equals(current);
+        Predicate<PodRecord> isAbandoned =
+                pod ->
+                        StatefulSetOrdinals.partition(copy) == 0
+                                && !pod.spec().revision().equals(current);
         return pods.stream()
                 .filter(pod -> blocks(pod, copy))
                 .map(pod -> new BlockingPod(pod.name(), pod.uid(), isAbandoned.test(pod)))
@@ -44,12 +46,12 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
      * Returns the pod that must go before a renumbered copy has room for its next one. Under {@code
      * OrderedReady}, Kubernetes keeps the pods outside the range until all within it are ready.
      */
-    static Optional<BlockingPod> findSurplus(Document copy, List<Document> pods) {
+    static Optional<BlockingPod> findSurplus(Document copy, List<PodRecord> pods) {
         int replicas = copy.at("spec", "replicas").asInt(1);
 
         if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
-                || pods.stream().anyMatch(ObjectFields::isTerminating)
-                || PodIndex.serving(pods).count() < replicas) {
+                || pods.stream().anyMatch(PodRecord::isTerminating)
+                || pods.stream().filter(PodRecord::isServing).count() < replicas) {
             return Optional.empty();
         }
         return pods.stream()
@@ -58,7 +60,7 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
                 .map(pod -> new BlockingPod(pod.name(), pod.uid(), false));
     }
 
-    static boolean isOutOfRange(Document pod, Document copy) {
+    static boolean isOutOfRange(PodRecord pod, Document copy) {
         int start = StatefulSetOrdinals.start(copy);
         return ordinalOf(pod)
                 .filter(n -> n < start || n - start >= copy.at("spec", "replicas").asInt(1))
@@ -66,7 +68,7 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
     }
 
     /** See {@link PodEvidence#hasOldPod}. */
-    static boolean hasOldPod(Document copy, List<Document> pods) {
+    static boolean hasOldPod(Document copy, List<PodRecord> pods) {
         int counted = copy.at("status", "replicas").asInt();
         if (counted <= copy.at("spec", "replicas").asInt(1)) {
             return false;
@@ -77,30 +79,26 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
                 || pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
     }
 
-    private static boolean blocks(Document pod, Document copy) {
-        return !ObjectFields.isReady(pod) && isOld(pod, copy);
+    private static boolean blocks(PodRecord pod, Document copy) {
+        return !pod.isReady() && isOld(pod, copy);
     }
 
-    private static boolean isOld(Document pod, Document copy) {
-        return !ObjectFields.isTerminating(pod)
-                && !revision(pod).isEmpty()
-                && !revision(pod).equals(copy.text("status", "updateRevision"))
+    private static boolean isOld(PodRecord pod, Document copy) {
+        return !pod.isTerminating()
+                && !pod.spec().revision().isEmpty()
+                && !pod.spec().revision().equals(copy.text("status", "updateRevision"))
                 && isToBeUpdated(pod, copy);
     }
 
     /** The pods below the partition keep their revision. */
-    private static boolean isToBeUpdated(Document pod, Document copy) {
+    private static boolean isToBeUpdated(PodRecord pod, Document copy) {
         int first = StatefulSetOrdinals.start(copy) + StatefulSetOrdinals.partition(copy);
         return ordinalOf(pod).filter(n -> n >= first).isPresent();
     }
 
-    private static Optional<Integer> ordinalOf(Document pod) {
+    private static Optional<Integer> ordinalOf(PodRecord pod) {
         return Optional.ofNullable(
                 Ints.tryParse(pod.name().substring(pod.name().lastIndexOf('-') + 1)));
-    }
-
-    private static String revision(Document pod) {
-        return pod.text("metadata", "labels", REVISION_LABEL);
     }
 
     /** Returns true if the member's pod of this name is still this one, and still not ready. */

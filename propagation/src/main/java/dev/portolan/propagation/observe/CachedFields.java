@@ -1,52 +1,62 @@
 package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.workload.PodRequest;
 import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.PodAdoptionRule;
 
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Reduces a member's objects to the fields that {@link MemberViewUpdater} and {@link ObservedPod}
- * read, before they enter the informer cache. This saves memory, because controllers copy a
- * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay
- * complete for drift detection, but are kept as bytes, like those of the types that are watched on
- * demand. Pure.
+ * Reduces a member's objects to the fields that {@link MemberViewUpdater} reads, before they enter
+ * the informer cache. This saves memory, because controllers copy a template of up to 1.5 MB into
+ * every pod, ReplicaSet, Job and claim. Propagated objects stay complete for drift detection.
+ * Objects are kept as bytes, which take a fraction of a tree. Pure.
  */
 final class CachedFields {
-    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
     private CachedFields() {}
 
-    /** Returns the part to cache; empty for a terminated pod that has no template. */
+    /** Returns the record of a pod; empty for one that has ended and has no template. */
+    static Optional<PodRecord> reducePod(ResourceKey key, Document pod, FederationUid federation) {
+        if (isPropagated(pod, federation) && !ManagedMetadata.contentDigest(pod).isEmpty()) {
+            return Optional.of(PodRecord.of(key, pod, Optional.of(pod.pack())));
+        }
+        ObjectNode orphan = reduceMetadata(pod);
+        OrphanedPods.retain(ResourceType.PODS, pod, orphan);
+        Optional<Document> kept =
+                Optional.of(Document.wrap(orphan))
+                        .filter(found -> OrphanedPods.formerOwner(found).isPresent());
+        return Optional.of(PodRecord.of(key, pod, kept)).filter(record -> !record.hasEnded());
+    }
+
+    /** Returns the part of any other object to cache, if any. */
     static Optional<Document> reduce(ResourceType type, Document object, FederationUid federation) {
-        boolean isPropagated =
-                ManagedMetadata.isManagedBy(object, federation)
-                        && object.at("metadata", "ownerReferences").isEmpty();
-        if (type.equals(ResourceType.PODS)) {
-            if (isPropagated
-                    && !ManagedMetadata.contentDigest(object).isEmpty()
-                    && hasValidRequests(object)) {
-                return Optional.of(object);
-            }
-            return TERMINAL_PHASES.contains(object.text("status", "phase"))
-                    ? Optional.empty()
-                    : Optional.of(reducePod(object));
+        return select(type, object, isPropagated(object, federation)).map(Document::pack);
+    }
+
+    private static boolean isPropagated(Document object, FederationUid federation) {
+        return ManagedMetadata.isManagedBy(object, federation)
+                && object.at("metadata", "ownerReferences").isEmpty();
+    }
+
+    private static Optional<Document> select(
+            ResourceType type, Document object, boolean isPropagated) {
+        if (type.equals(ResourceType.NODES)) {
+            return Optional.of(InventoryCollector.reduceNode(object));
         }
         if (type.equals(ResourceType.ENDPOINT_SLICES)
                 && object.namespace().equals(Namespace.SYSTEM)
@@ -66,70 +76,8 @@ final class CachedFields {
                 DesiredObject.isWorkload(type)
                         || type.equals(ResourceType.CRON_JOBS)
                         || type.equals(ResourceType.VOLUME_CLAIMS);
-        if (isPropagated || !(hasTemplate || MemberObserver.alwaysWatches(type))) {
-            return Optional.of(object.pack());
-        }
-        return Optional.of(hasTemplate ? reduceWorkloadOrClaim(type, object) : object);
-    }
-
-    /**
-     * A user of the member can forge the label, so a complete pod must not invalidate the inventory
-     * either.
-     */
-    private static boolean hasValidRequests(Document pod) {
-        try {
-            var _ = PodRequest.of(pod.at("spec"));
-            return true;
-        } catch (DocumentException beyondLimits) {
-            return false;
-        }
-    }
-
-    private static Document reducePod(Document pod) {
-        ObjectNode root = reduceMetadata(pod);
-        ObjectNode spec = copyFields(pod.at("spec"), root.putObject("spec"), "nodeName");
-        spec.putArray("containers")
-                .addObject()
-                .putObject("resources")
-                .set("requests", totalRequests(pod));
-        if (pod.has("metadata", "ownerReferences") && hasValidRequests(pod)) {
-            CachedWorkloads.cacheRequests(pod.at("spec"), spec);
-        }
-        ArrayNode conditions =
-                copyFields(
-                                pod.at("status"),
-                                root.putObject("status"),
-                                "phase",
-                                "startTime",
-                                "nominatedNodeName")
-                        .putArray("conditions");
-        for (JsonNode condition : pod.at("status", "conditions")) {
-            if (condition.path("type").asText().equals("Ready")) {
-                copyFields(
-                        condition, conditions.addObject(), "type", "status", "lastTransitionTime");
-            } else if (condition.path("reason").asText().equals("Unschedulable")) {
-                ObjectNode kept = conditions.addObject();
-                copyFields(condition, kept, "type", "status", "reason", "lastTransitionTime")
-                        .put("message", MessageText.abbreviate(condition.path("message").asText()));
-            }
-        }
-        ContainerTrouble.retain(pod, root);
-        PodIdentity.retain(pod, root);
-        UsedObjectIndex.retain(ResourceType.PODS, pod, root);
-        OrphanedPods.retain(ResourceType.PODS, pod, root);
-        return Document.wrap(root);
-    }
-
-    private static ObjectNode totalRequests(Document pod) {
-        ObjectNode requests = Json.mapper().createObjectNode();
-        try {
-            PodRequest.of(pod.at("spec")).toResourceList().forEach(requests::put);
-            return requests.without("pods");
-        } catch (DocumentException beyondLimits) {
-            // With nodeName, any tenant can bind a pod that requests 100E. It must not invalidate
-            // the inventory.
-            return requests;
-        }
+        return Optional.of(
+                hasTemplate && !isPropagated ? reduceWorkloadOrClaim(type, object) : object);
     }
 
     private static Document reduceEvent(Document event) {

@@ -6,8 +6,8 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.collection.PersistentSet;
-import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -33,10 +33,11 @@ final class CordonIndex {
         if (snapshot.find(ResourceKey.of(ResourceType.NODES, node))
                 .filter(CordonIndex::isCordoned)
                 .isPresent()) {
-            for (PodIndex.OwnedPod pod : pods.on(node)) {
-                if (!ObjectFields.isTerminating(pod.pod()) && byNode.put(node, pod.rootOwner())) {
-                    nodeCounts.add(pod.rootOwner());
-                    owners = owners.updated(pod.rootOwner(), true);
+            for (PodRecord pod : pods.on(node)) {
+                ResourceKey owner = pods.rootOwnerOf(pod);
+                if (!pod.isTerminating() && byNode.put(node, owner)) {
+                    nodeCounts.add(owner);
+                    owners = owners.updated(owner, true);
                 }
             }
         }

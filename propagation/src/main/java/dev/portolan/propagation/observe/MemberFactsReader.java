@@ -48,7 +48,7 @@ final class MemberFactsReader {
                                                 .map(entry)
                                                 .equals(after.find(key).map(entry)));
         return new MemberFacts(
-                after.objects().keySet(),
+                after.types(),
                 after.unwatchableTypes(),
                 differs.test(
                                 ResourceType.AUTOSCALERS::equals,

@@ -14,6 +14,7 @@ import dev.portolan.members.health.ProbedMember;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.informer.MemberWatches;
 import dev.portolan.members.informer.MemberWatches.SyncRequirement;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.members.informer.ResourceWatch;
 import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.members.summary.InventoryCollector;
@@ -56,7 +57,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     private static final Set<ResourceType> UNFILTERED_TYPES =
             Set.of(
                     ResourceType.NODES,
-                    ResourceType.PODS,
                     ResourceType.NAMESPACES,
                     ResourceType.SERVICES,
                     ResourceType.ENDPOINT_SLICES,
@@ -103,7 +103,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Absent if the next observation must start from nothing. Guarded by this. */
     private @Nullable MemberViewUpdater updater;
 
-    private volatile Map<ResourceKey, List<Document>> podsByWorkload = Map.of();
+    private volatile Map<ResourceKey, List<PodRecord>> podsByWorkload = Map.of();
 
     /**
      * @param warnings receives a reason and a message, for an invalid inventory or a truncated
@@ -177,6 +177,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     SyncRequirement.SEPARATE,
                     () -> announce(type));
         }
+        watches.watchPods((key, pod) -> CachedFields.reducePod(key, pod, federation), onChange);
         boolean isNew = !connected;
         connected = true;
         if (isNew || probation.isDueToEnd(clock.instant())) {
@@ -186,8 +187,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     @Override
     public synchronized void disconnect() {
-        probation.recordOutage(
-                current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
+        probation.recordOutage(watches.pods().filter(_ -> current).map(Map::values));
         connected = false;
         current = false;
         updater = null;
@@ -290,6 +290,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Returns true if a type is watched even while no object of that type is propagated. */
     public static boolean alwaysWatches(ResourceType type) {
         return UNFILTERED_TYPES.contains(type)
+                || type.equals(ResourceType.PODS)
                 || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || InventoryCollector.OPTIONAL_TYPES.contains(type)
@@ -316,7 +317,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /**
      * Updates the member's view from the informer caches.
      *
-     * @return false, without an update, if the caches have not synced yet
+     * @return false if the caches have not synced yet
      */
     public synchronized boolean observe(Context context) {
         if (!connected) {
@@ -325,7 +326,8 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         var rules = new WorkloadRules(context.adoption(), context.desiredState().customKinds());
         watchPropagatedTypes(context, rules);
         MemberSnapshot snapshot = watches.snapshot();
-        if (!snapshot.synced()) {
+        boolean lacksPods = snapshot.pods().isEmpty();
+        if (!snapshot.synced() || (lacksPods && statusCache.view(connection.member()).observed())) {
             return false;
         }
         Instant now = clock.instant();
@@ -335,7 +337,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                                 connection.member(), federation, rules, probation::readyLimit)
                         : updater;
         updater = null; // An updater that throws is not used again.
-        probation.recordObservation(snapshot.all(ResourceType.PODS), now);
+        snapshot.pods().ifPresent(pods -> probation.recordObservation(pods.values(), now));
         MemberView.Observation observation =
                 views.next(
                         new MemberViewUpdater.Input(
@@ -347,6 +349,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                                 version,
                                 connection.catalog().kinds()));
         updater = views;
+        if (lacksPods) {
+            statusCache.update(
+                    connection.member(), view -> view.withPreliminary(Optional.of(observation)));
+            return false;
+        }
         podsByWorkload = views.podsByWorkload();
         warnOfUnreadableRoutes(context, snapshot);
         String previousReason = statusCache.view(connection.member()).quarantineReason();
@@ -392,7 +399,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             if ((kinds.containsKey(type) || routeTypes.contains(type)) && !alwaysWatches(type)) {
                 watches.dropIfOutdated(type, labels);
             }
-            watch(type, labels, SyncRequirement.OPTIONAL);
+            if (!type.equals(ResourceType.PODS)) {
+                watch(type, labels, SyncRequirement.OPTIONAL);
+            }
         }
     }
 
@@ -418,9 +427,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Returns the member's workloads; empty unless it is Ready and its caches are in sync. */
     public Optional<MemberWorkloads> workloads() {
         MemberView view = statusCache.view(connection.member());
-        return current
-                        && view.isReady()
-                        && watches.snapshot().objects().containsKey(ResourceType.PODS)
+        return current && view.isReady() && watches.pods().isPresent()
                 ? Optional.of(new CachedWorkloads(view, podsByWorkload))
                 : Optional.empty();
     }

@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.informer.PodIdentity;
 import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
@@ -43,6 +44,7 @@ import java.util.Set;
  * @param onCordonedNodes the workloads with a pod that a node drain has yet to evict
  * @param truncatedNamespaces the namespaces of which the caches have dropped objects
  * @param pods the pods of each workload that this federation manages
+ * @param preliminary the other objects, while this leader lists the pods for the first time
  */
 @RecordBuilder
 public record MemberView(
@@ -65,7 +67,8 @@ public record MemberView(
         boolean planned,
         Set<ResourceKey> onCordonedNodes,
         Set<Namespace> truncatedNamespaces,
-        Map<ResourceKey, List<PodIdentity>> pods)
+        Map<ResourceKey, List<PodIdentity>> pods,
+        Optional<Observation> preliminary)
         implements MemberViewBuilder.With {
     /** The types of which {@link #localObjects} has every object, whoever wrote it. */
     static final Set<ResourceType> LOCAL_TYPES =
@@ -90,7 +93,7 @@ public record MemberView(
     }
 
     /** The part of a view that comes from the member's objects. */
-    record Observation(
+    public record Observation(
             MemberInventory.Validation inventory,
             Set<Namespace> namespaces,
             Map<ResourceKey, WorkloadReport> workloads,
@@ -122,7 +125,8 @@ public record MemberView(
                 false,
                 Set.of(),
                 Set.of(),
-                Map.of());
+                Map.of(),
+                Optional.empty());
     }
 
     /** No run counts as stuck in a namespace whose truncated list may hide a running pod. */
@@ -132,6 +136,22 @@ public record MemberView(
         return truncatedNamespaces.contains(workload.namespace())
                 ? new PodEvidence(evidence.hasOldPod(), /* isRunStuck= */ false)
                 : evidence;
+    }
+
+    /**
+     * Returns the view with the {@link #preliminary} objects in their places. If there are any, it
+     * shows no pod and no derived object, and is not {@link #observed}.
+     */
+    public MemberView includingPreliminary() {
+        return preliminary
+                .map(objects ->
+                        withObservation(objects)
+                                .with()
+                                .observed(false)
+                                .preliminary(preliminary)
+                                .derivedObjects(Optional.of(Map.of()))
+                                .build())
+                .orElse(this);
     }
 
     public boolean isReady() {
@@ -168,6 +188,7 @@ public record MemberView(
     MemberView withObservation(Observation observation) {
         var next =
                 with().observed(true)
+                        .preliminary(Optional.empty())
                         .namespaces(observation.namespaces())
                         .workloads(observation.workloads())
                         .managedObjects(observation.managedObjects())

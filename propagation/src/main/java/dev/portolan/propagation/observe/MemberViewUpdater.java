@@ -7,6 +7,8 @@ import com.google.common.collect.Sets;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodIdentity;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
@@ -63,7 +65,7 @@ final class MemberViewUpdater {
     private final ClusterName member;
     private final FederationUid federation;
     private final WorkloadRules rules;
-    private final ToIntFunction<List<Document>> readyLimit;
+    private final ToIntFunction<List<PodRecord>> readyLimit;
     private final AdoptableIndex adoptable;
     private final RouteReports routes;
     private final OrphanIndex orphans = new OrphanIndex();
@@ -104,7 +106,7 @@ final class MemberViewUpdater {
             ClusterName member,
             FederationUid federation,
             WorkloadRules rules,
-            ToIntFunction<List<Document>> readyLimit) {
+            ToIntFunction<List<PodRecord>> readyLimit) {
         this.member = member;
         this.federation = federation;
         this.readyLimit = readyLimit;
@@ -150,7 +152,10 @@ final class MemberViewUpdater {
             outdated.addAll(managedObjects.keySet());
         }
         outdated.forEach(this::updateWorkload);
-        affected.pods().forEach(this::recount);
+        for (ResourceKey pod : affected.pods()) {
+            usedObjects.onPodChanged(before.snapshot().findPod(pod), next.snapshot().findPod(pod));
+            recount(pod);
+        }
 
         if (!before.gateway().equals(next.gateway())) {
             outdatedServices.addAll(objectsByService.keySet());
@@ -182,7 +187,7 @@ final class MemberViewUpdater {
     /**
      * Returns the pods of the last observation, by their top-level owner. The result is immutable.
      */
-    Map<ResourceKey, List<Document>> podsByWorkload() {
+    Map<ResourceKey, List<PodRecord>> podsByWorkload() {
         return pods.byWorkload();
     }
 
@@ -192,7 +197,7 @@ final class MemberViewUpdater {
             Set<ResourceKey> outdated,
             Set<ServiceRef> outdatedServices) {
         Optional<Document> after = input.snapshot().find(key);
-        inventory.onChanged(key, before, after);
+        inventory.onChanged(key);
         usedObjects.onChanged(key, after);
         adoptable.onStrayChanged(key, Optional.empty());
         adoptable.onChanged(key.type(), before, after);
@@ -250,27 +255,29 @@ final class MemberViewUpdater {
     }
 
     private void recount(ResourceKey pod) {
-        inventory.onPodChanged(pod, () -> pods.loadOf(pod, foreignOwners));
+        inventory.onPodChanged(pod, pods.loadOf(pod, foreignOwners));
     }
 
     private void updateWorkload(ResourceKey key) {
         adoptable.onStrayChanged(
                 key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
         orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
-        List<Document> owned = pods.byWorkload().getOrDefault(key, List.of());
-        boolean isPlaced = !owned.isEmpty() && isPlaced(key);
+        Map<ResourceKey, PodRecord> all = pods.ownedBy(key);
+        boolean isPlaced = !all.isEmpty() && isPlaced(key);
+        // The pods of other workloads are only counted, so a change of one visits no other.
+        List<PodRecord> owned =
+                isPlaced || managedObjects.containsKey(key) ? List.copyOf(all.values()) : List.of();
         List<PodIdentity> addressed =
                 isPlaced
-                        ? owned.stream().flatMap(pod -> PodIdentity.of(pod).stream()).toList()
+                        ? owned.stream().flatMap(pod -> pod.identity().stream()).toList()
                         : List.of();
         identities =
                 addressed.isEmpty() ? identities.without(key) : identities.with(key, addressed);
-        boolean isForeign = !owned.isEmpty() && !isPlaced && !isAdoptable(key);
+        boolean isForeign = !all.isEmpty() && !isPlaced && !isAdoptable(key);
         if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
-            pods.ownedBy(key).forEach(this::recount);
+            all.keySet().forEach(this::recount);
         }
-        List<Document> running =
-                owned.stream().filter(pod -> !pod.text("spec", "nodeName").isEmpty()).toList();
+        List<PodRecord> running = owned.stream().filter(pod -> !pod.node().isEmpty()).toList();
         // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
         // remaining pods delay its start in another member.
         Optional<Document> copy = managedObjects.find(key);
@@ -320,7 +327,7 @@ final class MemberViewUpdater {
                         || input.snapshot()
                                 .find(rootOwner)
                                 .map(MemberViewUpdater::isTerminatingCopy)
-                                .orElse(true));
+                                .orElseGet(() -> input.snapshot().findPod(rootOwner).isEmpty()));
     }
 
     private static boolean isTerminatingCopy(Document object) {
@@ -347,7 +354,7 @@ final class MemberViewUpdater {
                         .isEmpty();
     }
 
-    private ResourceVector requestsOf(List<Document> running) {
+    private ResourceVector requestsOf(List<PodRecord> running) {
         try {
             return running.stream()
                     .map(pods::usageOf)
@@ -358,7 +365,7 @@ final class MemberViewUpdater {
     }
 
     private WorkloadReport withPodFindings(
-            WorkloadReport report, ResourceKey key, Document live, List<Document> owned) {
+            WorkloadReport report, ResourceKey key, Document live, List<PodRecord> owned) {
         Optional<DesiredObject> desired = input.desiredState().byKey().find(key);
         var refusals =
                 new PodRefusals(
@@ -388,11 +395,11 @@ final class MemberViewUpdater {
     }
 
     /** A status still counts a pod for a moment after a scale-down has stopped it. */
-    private int servingLimit(ResourceKey key, List<Document> owned) {
+    private int servingLimit(ResourceKey key, List<PodRecord> owned) {
         if (!DesiredObject.SCALABLE_TYPES.contains(key.type()) || owned.isEmpty()) {
             return Integer.MAX_VALUE;
         }
-        return pods.countStaying(key, input.snapshot());
+        return pods.countStaying(key);
     }
 
     /** A Job that is not in the cache may have one. */

@@ -1,6 +1,5 @@
 package dev.portolan.propagation.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
@@ -9,19 +8,16 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 
-import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.members.summary.DeviceSummary;
 import dev.portolan.members.summary.InventoryCollector;
-import dev.portolan.members.summary.PodRequests;
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.workload.PodRequest;
 import dev.portolan.propagation.apply.ResourceTypeResolver;
 
 import java.util.ArrayList;
@@ -29,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -40,25 +37,28 @@ import java.util.stream.Stream;
  */
 final class PodIndex {
     private static final int MAX_OWNER_DEPTH = 8;
-    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
-    /**
-     * @param owners the {@link #linkTo links} of all its direct and indirect controllers
-     */
-    record OwnedPod(Document pod, ResourceKey rootOwner, List<ResourceKey> owners) {
-        /** Returns the node's name; empty until the pod is scheduled. */
-        String node() {
-            return pod.text("spec", "nodeName");
+    /** The pods of one controller, whose further owners are resolved once for all. */
+    private record Family(Namespace namespace, PodRecord.Owner controller) {
+        static Optional<Family> of(PodRecord pod) {
+            return pod.spec().owner().map(owner -> new Family(pod.key().namespace(), owner));
         }
     }
+
+    /**
+     * @param owners the {@link #linkTo links} of all direct and indirect controllers
+     */
+    private record OwnerChain(ResourceKey rootOwner, List<ResourceKey> owners) {}
 
     /** The top-level owners and the nodes whose pods a change may affect. */
     record Affected(Set<ResourceKey> rootOwners, Set<String> nodes, Set<ResourceKey> pods) {}
 
-    private final Map<ResourceKey, OwnedPod> pods = new HashMap<>();
-    private final SetMultimap<ResourceKey, ResourceKey> byOwner = HashMultimap.create();
+    private MemberSnapshot snapshot = MemberSnapshot.EMPTY;
+    private final Map<Family, OwnerChain> chains = new HashMap<>();
+    private final SetMultimap<Family, ResourceKey> byFamily = HashMultimap.create();
+    private final SetMultimap<ResourceKey, Family> byOwner = HashMultimap.create();
     private final SetMultimap<String, ResourceKey> byNode = HashMultimap.create();
-    private PersistentMap<ResourceKey, PersistentMap<ResourceKey, Document>> byRootOwner =
+    private PersistentMap<ResourceKey, PersistentMap<ResourceKey, PodRecord>> byRootOwner =
             PersistentMap.empty();
 
     /** The allocated ResourceClaims, and the pods that are charged with them. */
@@ -68,35 +68,31 @@ final class PodIndex {
             HashBasedTable.create();
 
     /** Follows the changed objects of all types. */
-    Affected update(MemberSnapshot snapshot, Set<ResourceKey> changed) {
-        Set<ResourceKey> outdated = new HashSet<>();
-        Set<ResourceKey> charged = new HashSet<>();
+    Affected update(MemberSnapshot next, Set<ResourceKey> changed) {
+        var affected = new Affected(new HashSet<>(), new HashSet<>(), new HashSet<>());
         for (ResourceKey key : changed) {
-            outdated.addAll(byOwner.get(linkTo(key)));
+            for (Family family : byOwner.get(linkTo(key))) {
+                OwnerChain chain = resolve(next, family);
+                affected.rootOwners().add(chain.rootOwner());
+                if (!chain.equals(chains.get(family))) {
+                    affected.pods().addAll(byFamily.get(family));
+                }
+            }
             if (key.type().equals(ResourceType.PODS)) {
-                outdated.add(key);
-            } else if (key.type().equals(ResourceType.RESOURCE_CLAIMS)) {
-                charged.addAll(updateClaim(key, snapshot.find(key)));
-            }
-        }
-        outdated.addAll(charged);
-        var affected = new Affected(new HashSet<>(), new HashSet<>(), new HashSet<>(charged));
-        for (ResourceKey key : outdated) {
-            Optional<OwnedPod> before = Optional.ofNullable(pods.get(key));
-            Optional<OwnedPod> after =
-                    snapshot.find(key)
-                            .filter(pod -> !TERMINAL_PHASES.contains(pod.text("status", "phase")))
-                            .map(pod -> resolve(snapshot, key, pod));
-            List<OwnedPod> versions = Stream.concat(before.stream(), after.stream()).toList();
-            versions.forEach(pod -> affected.rootOwners().add(pod.rootOwner()));
-            if (!before.equals(after)) {
                 affected.pods().add(key);
-                versions.forEach(pod -> affected.nodes().add(pod.node()));
-                before.ifPresent(pod -> remove(key, pod));
-                after.ifPresent(pod -> add(key, pod));
+            } else if (key.type().equals(ResourceType.RESOURCE_CLAIMS)) {
+                affected.pods().addAll(updateClaim(key, next.find(key)));
             }
         }
+        // An outdated chain goes with its last pod, so all pods leave before any returns.
+        affected.pods().forEach(key -> find(key).ifPresent(pod -> remove(pod, affected)));
+        snapshot = next;
+        affected.pods().forEach(key -> find(key).ifPresent(pod -> add(pod, affected)));
         return affected;
+    }
+
+    private Optional<PodRecord> find(ResourceKey key) {
+        return snapshot.findPod(key).filter(pod -> !pod.hasEnded());
     }
 
     /** Returns the former and the present holder of a claim. */
@@ -111,67 +107,86 @@ final class PodIndex {
         return Stream.concat(before.stream(), after.stream()).toList();
     }
 
-    /** Returns the {@link #requests} of a pod, and its devices. */
-    ResourceVector usageOf(Document pod) {
+    /** Returns the requests of a pod, and its devices. */
+    ResourceVector usageOf(PodRecord pod) {
         return holders.isEmpty()
-                ? requests(pod)
-                : devicesByPodAndClaim
-                        .row(new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()))
-                        .values()
-                        .stream()
-                        .reduce(requests(pod), ResourceVector::plus);
+                ? pod.spec().requests()
+                : devicesByPodAndClaim.row(pod.key()).values().stream()
+                        .reduce(pod.spec().requests(), ResourceVector::plus);
     }
 
-    private void add(ResourceKey key, OwnedPod pod) {
-        pods.put(key, pod);
-        pod.owners().forEach(owner -> byOwner.put(owner, key));
-        byNode.put(pod.node(), key);
-        byRootOwner = byRootOwner.with(pod.rootOwner(), siblingsOf(pod).with(key, pod.pod()));
+    private void add(PodRecord pod, Affected affected) {
+        Family.of(pod)
+                .ifPresent(family -> {
+                    if (!byFamily.containsKey(family)) {
+                        OwnerChain chain = resolve(snapshot, family);
+                        chains.put(family, chain);
+                        chain.owners().forEach(owner -> byOwner.put(owner, family));
+                    }
+                    byFamily.put(family, pod.key());
+                });
+        byNode.put(pod.node(), pod.key());
+        ResourceKey root = rootOwnerOf(pod);
+        byRootOwner = byRootOwner.with(root, ownedBy(root).with(pod.key(), pod));
+        affected.rootOwners().add(root);
+        affected.nodes().add(pod.node());
     }
 
-    private void remove(ResourceKey key, OwnedPod pod) {
-        pods.remove(key);
-        pod.owners().forEach(owner -> byOwner.remove(owner, key));
-        byNode.remove(pod.node(), key);
+    private void remove(PodRecord pod, Affected affected) {
+        ResourceKey root = rootOwnerOf(pod);
+        affected.rootOwners().add(root);
+        affected.nodes().add(pod.node());
         byRootOwner =
                 byRootOwner.updated(
-                        pod.rootOwner(),
-                        Optional.of(siblingsOf(pod).without(key)).filter(rest -> !rest.isEmpty()));
+                        root,
+                        Optional.of(ownedBy(root).without(pod.key()))
+                                .filter(rest -> !rest.isEmpty()));
+        byNode.remove(pod.node(), pod.key());
+        Family.of(pod)
+                .ifPresent(family -> {
+                    byFamily.remove(family, pod.key());
+                    if (!byFamily.containsKey(family)) {
+                        Objects.requireNonNull(chains.remove(family))
+                                .owners()
+                                .forEach(owner -> byOwner.remove(owner, family));
+                    }
+                });
     }
 
-    private PersistentMap<ResourceKey, Document> siblingsOf(OwnedPod pod) {
-        return byRootOwner.find(pod.rootOwner()).orElseGet(PersistentMap::empty);
+    ResourceKey rootOwnerOf(PodRecord pod) {
+        return Family.of(pod).map(chains::get).map(OwnerChain::rootOwner).orElse(pod.key());
     }
 
-    /** Returns the load of a pod that has a node; see {@link #requests} for the exception. */
+    private ResourceKey controllerOf(PodRecord pod) {
+        return Family.of(pod).map(chains::get).orElseThrow().owners().getFirst();
+    }
+
+    /** Returns the load of a pod that has a node. */
     Optional<InventoryCollector.PodLoad> loadOf(ResourceKey key, Set<ResourceKey> foreignOwners) {
-        return Optional.ofNullable(pods.get(key))
+        return find(key)
                 .filter(pod -> !pod.node().isEmpty())
-                .map(pod ->
-                        new InventoryCollector.PodLoad(
-                                pod.node(),
-                                usageOf(pod.pod()),
-                                pod.rootOwner(),
-                                foreignOwners.contains(pod.rootOwner()),
-                                ObjectFields.isTerminating(pod.pod())));
+                .map(pod -> {
+                    ResourceKey root = rootOwnerOf(pod);
+                    return new InventoryCollector.PodLoad(
+                            pod.node(),
+                            usageOf(pod),
+                            root,
+                            foreignOwners.contains(root),
+                            pod.isTerminating());
+                });
     }
 
-    Set<ResourceKey> ownedBy(ResourceKey rootOwner) {
-        return byRootOwner.find(rootOwner).map(Map::keySet).orElse(Set.of());
-    }
-
-    /** Returns the pods that are ready and not being deleted. */
-    static Stream<Document> serving(List<Document> pods) {
-        return pods.stream().filter(PodIndex::isServing);
+    PersistentMap<ResourceKey, PodRecord> ownedBy(ResourceKey rootOwner) {
+        return byRootOwner.find(rootOwner).orElseGet(PersistentMap::empty);
     }
 
     /** Counts a workload's serving pods, without those that their controller is about to delete. */
-    int countStaying(ResourceKey rootOwner, MemberSnapshot snapshot) {
+    int countStaying(ResourceKey rootOwner) {
         Multiset<ResourceKey> controllers = HashMultiset.create();
-        ownedBy(rootOwner).stream()
-                .map(pods::get)
-                .filter(owned -> isServing(owned.pod()))
-                .forEach(owned -> controllers.add(owned.owners().getFirst()));
+        ownedBy(rootOwner).values().stream()
+                .filter(PodRecord::isServing)
+                .map(this::controllerOf)
+                .forEach(controllers::add);
         return controllers.entrySet().stream()
                 .mapToInt(entry ->
                         Math.min(
@@ -184,63 +199,30 @@ final class PodIndex {
     }
 
     Stream<ResourceKey> controllersOf(ResourceKey rootOwner) {
-        return ownedBy(rootOwner).stream()
-                .map(pods::get)
-                .map(owned -> owned.owners().getFirst())
-                .distinct();
+        return ownedBy(rootOwner).values().stream().map(this::controllerOf).distinct();
     }
 
-    private static boolean isServing(Document pod) {
-        return ObjectFields.isReady(pod) && !ObjectFields.isTerminating(pod);
-    }
-
-    List<OwnedPod> on(String node) {
-        return byNode.get(node).stream().map(pods::get).toList();
+    List<PodRecord> on(String node) {
+        return byNode.get(node).stream().flatMap(key -> find(key).stream()).toList();
     }
 
     /** Returns the pods of each top-level owner. The result is immutable. */
-    Map<ResourceKey, List<Document>> byWorkload() {
+    Map<ResourceKey, List<PodRecord>> byWorkload() {
         return Maps.transformValues(byRootOwner, owned -> List.copyOf(owned.values()));
     }
 
-    /** Returns the condition of a pod that fits on no node. */
-    static Optional<JsonNode> unschedulableCondition(Document pod) {
-        return pod.items("status", "conditions").stream()
-                .filter(_ ->
-                        pod.text("spec", "nodeName").isEmpty()
-                                && pod.text("status", "phase").equals("Pending"))
-                .filter(condition ->
-                        condition.path("type").asText().equals("PodScheduled")
-                                && condition.path("reason").asText().equals("Unschedulable"))
-                .findFirst();
-    }
-
-    /**
-     * @throws IllegalArgumentException if a request is not a valid quantity; the message names the
-     *     pod
-     */
-    static ResourceVector requests(Document pod) {
-        try {
-            // A propagated Pod is cached whole, so its containers are not summed yet.
-            return pod.has("metadata", "labels", ManagedMetadata.FEDERATION)
-                    ? PodRequest.of(pod.at("spec"))
-                    : PodRequests.of(pod.at("spec"));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "pod " + pod.namespace() + "/" + pod.name() + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static OwnedPod resolve(MemberSnapshot snapshot, ResourceKey podKey, Document pod) {
-        ResourceKey key = podKey;
+    private static OwnerChain resolve(MemberSnapshot snapshot, Family family) {
         List<ResourceKey> owners = new ArrayList<>();
-        Optional<JsonNode> owner = ObjectFields.managingOwner(pod);
+        Optional<PodRecord.Owner> owner = Optional.of(family.controller());
         while (owner.isPresent() && owners.size() < MAX_OWNER_DEPTH) {
-            key = ownerKey(snapshot, podKey.namespace(), owner.get());
-            owners.add(linkTo(key));
-            owner = snapshot.find(key).flatMap(ObjectFields::managingOwner);
+            ResourceKey key = ownerKey(snapshot, family.namespace(), owner.get());
+            owners.add(key);
+            owner =
+                    snapshot.findPod(key)
+                            .map(pod -> pod.spec().owner())
+                            .orElseGet(() -> snapshot.find(key).flatMap(PodRecord.Owner::of));
         }
-        return new OwnedPod(pod, key, List.copyOf(owners));
+        return new OwnerChain(owners.getLast(), owners.stream().map(PodIndex::linkTo).toList());
     }
 
     /**
@@ -259,11 +241,10 @@ final class PodIndex {
      * UID.
      */
     private static ResourceKey ownerKey(
-            MemberSnapshot snapshot, Namespace namespace, JsonNode owner) {
-        String name = owner.path("name").asText();
+            MemberSnapshot snapshot, Namespace namespace, PodRecord.Owner owner) {
+        String name = owner.name();
         ResourceType type =
-                ResourceTypeResolver.resolve(
-                        owner.path("apiVersion").asText(), owner.path("kind").asText(), List.of());
+                ResourceTypeResolver.resolve(owner.apiVersion(), owner.kind(), List.of());
         var conventional = new ResourceKey(type, namespace, name);
         if (!type.group().contains(".")) {
             return conventional;
@@ -276,7 +257,7 @@ final class PodIndex {
                                 ResourceKey.of(watched, name)))
                 .filter(key ->
                         snapshot.find(key)
-                                .filter(found -> found.uid().equals(owner.path("uid").asText()))
+                                .filter(found -> found.uid().equals(owner.uid()))
                                 .isPresent())
                 .findFirst()
                 .orElse(conventional);

@@ -2,10 +2,11 @@ package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.object.ObjectFields;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class PodRefusals {
      * @param pods the workload's pods that have not terminated
      */
     Optional<WorkloadReport.Refused> find(
-            ResourceType type, Document workload, List<Document> pods) {
+            ResourceType type, Document workload, List<PodRecord> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS)
                 || type.equals(ResourceType.REPLICA_SETS)
@@ -90,11 +91,11 @@ public final class PodRefusals {
     }
 
     private Optional<WorkloadReport.Refused> fromEvent(
-            String uid, List<Document> pods, boolean movable) {
+            String uid, List<PodRecord> pods, boolean movable) {
         return Optional.ofNullable(events.get(uid))
                 .filter(event ->
                         pods.stream()
-                                .map(pod -> pod.text("metadata", "creationTimestamp"))
+                                .map(PodRecord::createdAt)
                                 .allMatch(created -> created.compareTo(lastTimestamp(event)) <= 0))
                 .map(event ->
                         new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
@@ -105,9 +106,9 @@ public final class PodRefusals {
         return statusCount(job, "succeeded") + statusCount(job, "failed") > 0;
     }
 
-    private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {
+    private static boolean waitsForPredecessor(Document statefulSet, List<PodRecord> pods) {
         return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
-                && !pods.stream().allMatch(ObjectFields::isReady);
+                && !pods.stream().allMatch(PodRecord::isReady);
     }
 
     /**
@@ -133,8 +134,7 @@ public final class PodRefusals {
         return workload.at("status", field).asInt();
     }
 
-    /** Kubernetes writes times in UTC and whole seconds, so they sort as text. */
-    private static String lastTimestamp(Document event) {
-        return event.text("lastTimestamp");
+    private static Instant lastTimestamp(Document event) {
+        return PodRecord.timeOf(event.at("lastTimestamp"));
     }
 }

@@ -1,12 +1,13 @@
 package dev.portolan.propagation.observe;
 
-import dev.portolan.model.resource.Document;
+import dev.portolan.members.informer.PodRecord;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,7 +20,7 @@ import java.util.Set;
  */
 final class ReadinessProbation {
     private final Duration duration;
-    private final Set<String> staleReadinessKeys = new HashSet<>();
+    private final Set<Map.Entry<String, Instant>> staleReadinessKeys = new HashSet<>();
 
     private boolean active;
     private boolean lacksBaseline;
@@ -35,7 +36,7 @@ final class ReadinessProbation {
      * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are
      *     used
      */
-    void recordOutage(Optional<Collection<Document>> lastSeen) {
+    void recordOutage(Optional<Collection<PodRecord>> lastSeen) {
         lacksBaseline = lastSeen.isEmpty() && (lacksBaseline || !active);
         lastSeen.ifPresent(this::markStale);
         active = true;
@@ -43,7 +44,7 @@ final class ReadinessProbation {
     }
 
     /** Records an observation. The first one after an outage starts the probation period. */
-    void recordObservation(Collection<Document> pods, Instant now) {
+    void recordObservation(Collection<PodRecord> pods, Instant now) {
         if (lacksBaseline) {
             markStale(pods);
             lacksBaseline = false;
@@ -66,27 +67,24 @@ final class ReadinessProbation {
      * Returns the maximum number of a workload's pods that may count as ready; unlimited outside
      * probation.
      */
-    int readyLimit(List<Document> pods) {
+    int readyLimit(List<PodRecord> pods) {
         if (!active) {
             return Integer.MAX_VALUE;
         }
         return (int)
-                PodIndex.serving(pods)
+                pods.stream()
+                        .filter(PodRecord::isServing)
                         .filter(pod -> !staleReadinessKeys.contains(readinessKey(pod)))
                         .count();
     }
 
-    private void markStale(Collection<Document> pods) {
+    private void markStale(Collection<PodRecord> pods) {
         staleReadinessKeys.clear();
         pods.forEach(pod -> staleReadinessKeys.add(readinessKey(pod)));
     }
 
     /** Identifies one period of a pod's readiness without comparing clocks. */
-    private static String readinessKey(Document pod) {
-        return pod.uid()
-                + pod.items("status", "conditions").stream()
-                        .filter(condition -> condition.path("type").asText().equals("Ready"))
-                        .map(condition -> condition.path("lastTransitionTime").asText())
-                        .toList();
+    private static Map.Entry<String, Instant> readinessKey(PodRecord pod) {
+        return Map.entry(pod.uid(), pod.readyChangedAt());
     }
 }

@@ -7,6 +7,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -66,6 +67,19 @@ final class UsedObjectIndex {
             decode(after, user.namespace()).forEach(key -> count(key, 1));
             decode(before, user.namespace()).forEach(key -> count(key, -1));
         }
+    }
+
+    void onPodChanged(Optional<PodRecord> before, Optional<PodRecord> after) {
+        if (!before.map(PodRecord::spec).equals(after.map(PodRecord::spec))) {
+            usedBy(after).forEach(key -> count(key, 1));
+            usedBy(before).forEach(key -> count(key, -1));
+        }
+    }
+
+    private static Stream<ResourceKey> usedBy(Optional<PodRecord> pod) {
+        return pod.stream()
+                .flatMap(found -> found.spec().uses().stream())
+                .filter(key -> !BUILT_IN.contains(key.type() + "/" + key.name()));
     }
 
     private void count(ResourceKey key, int change) {

@@ -30,6 +30,21 @@ public record ViewChange(
         return after.member();
     }
 
+    /** Returns the change between the views {@link MemberView#includingPreliminary}. */
+    public ViewChange includingPreliminary() {
+        if (after.preliminary().isEmpty()) {
+            return this;
+        }
+        MemberView from = before.includingPreliminary();
+        MemberView to = after.includingPreliminary();
+        return new ViewChange(
+                from,
+                to,
+                isRemoval,
+                PersistentMap.changedKeys(from.managedObjects(), to.managedObjects()),
+                replicaCounts);
+    }
+
     /** Returns true if a part of the view has changed. */
     public boolean changes(Function<MemberView, ?> part) {
         return !part.apply(before).equals(part.apply(after));

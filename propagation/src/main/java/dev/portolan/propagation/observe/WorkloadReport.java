@@ -1,8 +1,7 @@
 package dev.portolan.propagation.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -85,29 +84,18 @@ public record WorkloadReport(
      * @param message the message of the member's scheduler for the oldest
      */
     public record UnschedulablePods(int pods, int others, boolean isNominated, String message) {
-        static Optional<UnschedulablePods> among(List<Document> pods) {
-            List<Document> staying =
-                    pods.stream().filter(pod -> !ObjectFields.isTerminating(pod)).toList();
-            List<JsonNode> conditions =
-                    staying.stream()
-                            .flatMap(pod -> PodIndex.unschedulableCondition(pod).stream())
-                            .toList();
-            return conditions.stream()
-                    .min(
-                            Comparator.comparing(
-                                    condition -> condition.path("lastTransitionTime").asText()))
+        static Optional<UnschedulablePods> among(List<PodRecord> pods) {
+            List<PodRecord> staying = pods.stream().filter(pod -> !pod.isTerminating()).toList();
+            List<PodRecord.Unschedulable> verdicts =
+                    staying.stream().flatMap(pod -> pod.state().unschedulable().stream()).toList();
+            return verdicts.stream()
+                    .min(Comparator.comparing(PodRecord.Unschedulable::since))
                     .map(oldest ->
                             new UnschedulablePods(
-                                    conditions.size(),
-                                    staying.size() - conditions.size(),
-                                    staying.stream()
-                                            .anyMatch(pod ->
-                                                    pod.text("spec", "nodeName").isEmpty()
-                                                            && !pod.text(
-                                                                            "status",
-                                                                            "nominatedNodeName")
-                                                                    .isEmpty()),
-                                    oldest.path("message").asText()));
+                                    verdicts.size(),
+                                    staying.size() - verdicts.size(),
+                                    staying.stream().anyMatch(pod -> pod.state().isNominated()),
+                                    oldest.message()));
         }
     }
 
@@ -177,8 +165,8 @@ public record WorkloadReport(
      * @param pods the pods that the copy owns
      */
     WorkloadReport interpreted(
-            WorkloadInterpreter interpreter, Document live, List<Document> pods) {
-        int readyPods = (int) PodIndex.serving(pods).count();
+            WorkloadInterpreter interpreter, Document live, List<PodRecord> pods) {
+        int readyPods = (int) pods.stream().filter(PodRecord::isServing).count();
         int wholeObject = readyPods > 0 && readyPods == pods.size() ? 1 : 0;
         int readyReplicas = 0;
         String error = "";

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.PodIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.object.ObjectSkeleton;
@@ -17,7 +18,6 @@ import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
-import dev.portolan.propagation.observe.PodIdentity;
 
 import java.util.ArrayList;
 import java.util.Collection;

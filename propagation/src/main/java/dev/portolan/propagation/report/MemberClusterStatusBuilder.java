@@ -54,6 +54,9 @@ final class MemberClusterStatusBuilder {
             ServingRule servingRule,
             Set<ResourceType> placedTypes,
             Instant now) {
+        if (view.health().isListing()) {
+            return listing(stored, view, placedTypes, now);
+        }
         if (view.health().ready().isEmpty()) {
             return Optional.empty();
         }
@@ -68,6 +71,7 @@ final class MemberClusterStatusBuilder {
                         health.message(),
                         now);
         setCondition(conditions, ready);
+        conditions.removeIf(condition -> condition.type().equals(MemberCluster.LISTED));
         setCondition(conditions, health.agent().condition(now));
         servingRule
                 .condition(member, health)
@@ -96,6 +100,20 @@ final class MemberClusterStatusBuilder {
         }
         MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
         return after.equals(member.status()) ? Optional.empty() : Optional.of(after);
+    }
+
+    /** Without the condition Ready, the member counts as neither usable nor lost. */
+    private static Optional<MemberCluster.Status> listing(
+            Document stored, MemberView view, Set<ResourceType> placedTypes, Instant now) {
+        MemberCluster.Status before = MemberCluster.read(stored).status();
+        MemberHealth health = view.health();
+        List<Condition> conditions = new ArrayList<>(before.conditions());
+        conditions.removeIf(condition -> condition.type().equals(MemberCluster.READY));
+        setCondition(
+                conditions,
+                Condition.of(MemberCluster.LISTED, false, health.reason(), health.message(), now));
+        return Optional.of(buildStatus(stored, conditions, view, placedTypes, now))
+                .filter(after -> !after.equals(before));
     }
 
     static Document withStatus(Document stored, MemberCluster.Status status) {

@@ -105,6 +105,9 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
             return ReconcileResult.after(SYNC_POLL_INTERVAL);
         }
         MemberView after = leader.views().view(name);
+        if (!before.observed()) {
+            session.prober().wake(); // A new member can now become Ready.
+        }
         for (ResourceKey key : PersistentMap.changedKeys(before.workloads(), after.workloads())) {
             if (refusalOf(key, before).isEmpty() && snapshot.desired(key).isPresent()) {
                 refusalOf(key, after)

@@ -56,6 +56,6 @@ class AdoptableIndexTest {
                           'labels': {'statefulset.kubernetes.io/pod-name': 'db-%1$d'}}}
                         """
                                 .formatted(ordinal, owner));
-        return CachedFields.reduce(ResourceType.PODS, pod, FEDERATION);
+        return TestCaches.record(pod).object();
     }
 }

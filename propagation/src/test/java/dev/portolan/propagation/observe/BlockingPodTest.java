@@ -1,10 +1,10 @@
 package dev.portolan.propagation.observe;
 
-import static dev.portolan.members.MemberTestManifests.FEDERATION;
 import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.PodEvidence;
@@ -53,7 +53,7 @@ class BlockingPodTest {
                          'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
                         """
                                 .formatted(revision, ready));
-        Document cached = CachedFields.reduce(ResourceType.PODS, pod, FEDERATION).orElseThrow();
+        PodRecord cached = TestCaches.record(pod);
 
         assertThat(
                         BlockingPod.find(copy, List.of(cached)).stream()
@@ -86,7 +86,10 @@ class BlockingPodTest {
                                                 : "",
                                         surplus)));
 
-        var evidence = new PodEvidence(BlockingPod.hasOldPod(copy, pods), /* isRunStuck= */ false);
+        var evidence =
+                new PodEvidence(
+                        BlockingPod.hasOldPod(copy, pods.stream().map(TestCaches::record).toList()),
+                        /* isRunStuck= */ false);
 
         assertThat(RollingUpdate.mayHaveOldPods(ResourceType.STATEFUL_SETS, copy, evidence))
                 .isEqualTo(isUpdating);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.informer.FleetCacheUsage;
 import dev.portolan.members.informer.InformerCacheBudget;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -36,16 +37,38 @@ class CachedFieldsTest {
     @Test
     void thirtyThousandPodsOfAnySizeFitANamespaceAtTheDefaultHeap() {
         var budget = new InformerCacheBudget(240 << 20, new FleetCacheUsage());
-        Document cached =
-                CachedFields.reduce(ResourceType.PODS, LARGE_OBJECT, FEDERATION).orElseThrow();
+        PodRecord cached = TestCaches.record(LARGE_OBJECT);
 
         assertThat(
                         IntStream.range(0, 30_000)
                                 .mapToObj(i ->
-                                        budget.tryReplace(
+                                        budget.tryReplacePod(
                                                 key(ResourceType.PODS, "shop", i), null, cached))
                                 .distinct())
                 .containsExactly(InformerCacheBudget.Admission.ACCEPTED);
+    }
+
+    @Test
+    void replicasShareTheirEqualPartsAndKeepNoJson() {
+        PodRecord first = TestCaches.record(LARGE_OBJECT);
+        PodRecord second =
+                TestCaches.record(
+                        LARGE_OBJECT.edit(
+                                root -> root.withObject("/metadata").put("name", "other")));
+
+        assertThat(second.spec()).isSameAs(first.spec());
+        assertThat(second.object()).isEmpty();
+    }
+
+    @Test
+    void theHeartbeatOfANodeChangesNothing() {
+        Document later =
+                LARGE_OBJECT.edit(root ->
+                        root.withObject("/status/conditions/0")
+                                .put("lastHeartbeatTime", "2026-01-01T00:05:00Z"));
+
+        assertThat(CachedFields.reduce(ResourceType.NODES, later, FEDERATION))
+                .isEqualTo(CachedFields.reduce(ResourceType.NODES, LARGE_OBJECT, FEDERATION));
     }
 
     @Test

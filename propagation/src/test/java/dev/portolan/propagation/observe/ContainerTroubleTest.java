@@ -6,6 +6,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -61,7 +62,7 @@ class ContainerTroubleTest {
 
     @Test
     void theFailureAloneLeavesOutTheRestarts() {
-        Document pod = cached(ResourceType.PODS, pod("StatefulSet", 2, 3, "InvalidImageName"));
+        PodRecord pod = TestCaches.record(pod("StatefulSet", 2, 3, "InvalidImageName"));
 
         assertThat(
                         ContainerTrouble.failureOf(
@@ -95,7 +96,7 @@ class ContainerTroubleTest {
                                         set -> cached(ResourceType.REPLICA_SETS, set)));
         return ContainerTrouble.of(
                 COPY,
-                Arrays.stream(pods).map(pod -> cached(ResourceType.PODS, pod)).toList(),
+                Arrays.stream(pods).map(TestCaches::record).toList(),
                 new MemberSnapshot(Map.of(ResourceType.REPLICA_SETS, replicaSets), true));
     }
 

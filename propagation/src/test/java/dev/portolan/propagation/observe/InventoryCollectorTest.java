@@ -7,12 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
-import dev.portolan.members.FederationUid;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.members.summary.NodeTopologies;
-import dev.portolan.members.summary.PodRequests;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
@@ -125,14 +123,13 @@ class InventoryCollectorTest {
     @Test
     void quarantinesInvalidQuantities() {
         putNode("n1", "4");
-        putPod("absurd", "n1", "-2", "web");
+        putNode("n2", "-2");
         assertThat(collect())
                 .isInstanceOfSatisfying(
                         MemberInventory.Quarantined.class,
                         quarantined ->
-                                assertThat(quarantined.reason())
-                                        .contains("pod shop/absurd", "negative"));
-        objects.remove(ResourceType.PODS);
+                                assertThat(quarantined.reason()).contains("node n2", "negative"));
+
         putNode("n2", "lots");
         assertThat(collect())
                 .isInstanceOfSatisfying(
@@ -175,13 +172,8 @@ class InventoryCollectorTest {
                     overhead adds              | {'containers':[{}],'overhead':{'cpu':'250m'}} | 250m
                     """)
     void computesEffectivePodRequests(String description, String spec, String cpu) {
-        Document cached =
-                CachedFields.reduce(
-                                ResourceType.PODS,
-                                json("{'spec': " + spec + "}"),
-                                new FederationUid("ours"))
-                        .orElseThrow();
-        ResourceVector requests = PodRequests.of(cached.at("spec"));
+        ResourceVector requests =
+                TestCaches.record(json("{'spec': " + spec + "}")).spec().requests();
         assertThat(requests.cpu()).as(description).hasToString(cpu);
         assertThat(requests.pods()).isEqualTo(1);
     }
@@ -245,12 +237,6 @@ class InventoryCollectorTest {
         putPod("huge", "n1", "100E", "stranger");
         putPod("nowhere", "no-such-node", "1000", "stranger");
         putPod("exotic", "n1", "1', 'example.org/made-up': '1", "stranger");
-        assertThat(collect()).as("unreduced").isInstanceOf(MemberInventory.Quarantined.class);
-
-        objects.get(ResourceType.PODS)
-                .replaceAll((_, pod) ->
-                        CachedFields.reduce(ResourceType.PODS, pod, new FederationUid("ours"))
-                                .orElseThrow());
 
         assertThat(validInventory().foreign().toResourceList())
                 .isEqualTo(Map.of("cpu", "1", "pods", "2"));
@@ -269,15 +255,14 @@ class InventoryCollectorTest {
     }
 
     private MemberInventory.Validation collect() {
-        var snapshot = new MemberSnapshot(objects, true);
+        var snapshot = TestCaches.snapshot(objects);
         var pods = new PodIndex();
         var collector = new InventoryCollector();
         PodIndex.Affected affected =
                 pods.update(snapshot, snapshot.changedSince(MemberSnapshot.EMPTY));
         Set<ResourceKey> foreign =
                 Sets.filter(affected.rootOwners(), root -> !root.name().equals("web"));
-        affected.pods()
-                .forEach(key -> collector.onPodChanged(key, () -> pods.loadOf(key, foreign)));
+        affected.pods().forEach(key -> collector.onPodChanged(key, pods.loadOf(key, foreign)));
         return collector.collect(snapshot, "v1.36.0", Set.of("v1/Pod"));
     }
 
@@ -316,6 +301,10 @@ class InventoryCollectorTest {
 
     private void put(ResourceType type, Document object) {
         objects.computeIfAbsent(type, _ -> new HashMap<>())
-                .put(new ResourceKey(type, object.namespace(), object.name()), object);
+                .put(
+                        new ResourceKey(type, object.namespace(), object.name()),
+                        type.equals(ResourceType.NODES)
+                                ? InventoryCollector.reduceNode(object)
+                                : object);
     }
 }

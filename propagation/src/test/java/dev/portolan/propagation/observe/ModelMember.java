@@ -10,7 +10,6 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.MemberHealth;
-import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -102,7 +101,11 @@ public final class ModelMember {
 
     /** Replaces an object by the form in which the informer caches it. */
     public void putReduced(ResourceType type, Document object) {
-        put(type, CachedFields.reduce(type, object, FEDERATION).orElseThrow());
+        put(
+                type,
+                type.equals(ResourceType.PODS)
+                        ? object
+                        : CachedFields.reduce(type, object, FEDERATION).orElseThrow());
     }
 
     public Optional<Document> edit(ResourceKey key, Consumer<ObjectNode> change) {
@@ -181,7 +184,7 @@ public final class ModelMember {
                         WATCHED, type -> Maps.filterKeys(objects, key -> key.type().equals(type)));
         var input =
                 new MemberViewUpdater.Input(
-                        new MemberSnapshot(byType, true),
+                        TestCaches.snapshot(byType),
                         federation.intents(),
                         federation.services().exports(),
                         federation.services().routes(),

@@ -1,16 +1,15 @@
 package dev.portolan.propagation.observe;
 
-import static dev.portolan.members.MemberTestManifests.FEDERATION;
 import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,16 +34,12 @@ class PodIndexTest {
                         """
                                 .formatted(isController));
         var snapshot =
-                new MemberSnapshot(
+                TestCaches.snapshot(
                         Map.of(
                                 goose.type(),
                                 Map.of(goose, json("{'metadata': {'uid': 'u'}}")),
                                 ResourceType.PODS,
-                                Map.of(
-                                        podKey,
-                                        CachedFields.reduce(ResourceType.PODS, pod, FEDERATION)
-                                                .orElseThrow())),
-                        true);
+                                Map.of(podKey, pod)));
 
         assertThat(new PodIndex().update(snapshot, Set.of(podKey)).rootOwners())
                 .containsExactly(goose);
@@ -66,16 +61,47 @@ class PodIndexTest {
                                                 ? ""
                                                 : "'deletionTimestamp': '2027-01-01T00:00:00Z',"));
         var snapshot =
-                new MemberSnapshot(
+                TestCaches.snapshot(
                         Map.of(
                                 owner.type(),
                                 Map.of(owner, json("{'spec': {'replicas': " + replicas + "}}")),
                                 ResourceType.PODS,
-                                Map.of(podKey, pod)),
-                        true);
+                                Map.of(podKey, pod)));
         var index = new PodIndex();
         var _ = index.update(snapshot, Set.of(podKey));
 
-        assertThat(index.countStaying(owner, snapshot)).isEqualTo(staying);
+        assertThat(index.countStaying(owner)).isEqualTo(staying);
+    }
+
+    @Test
+    void podsFollowTheirOwnerWhenThatIsAdopted() {
+        var driver = new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "driver");
+        var executor = new ResourceKey(ResourceType.PODS, Namespace.of("shop"), "executor");
+        String owned =
+                "{'metadata': {'ownerReferences': [{'apiVersion': '%s', 'kind': '%s', 'name': '%s',"
+                        + " 'controller': true}]}}";
+        Document child = json(owned.formatted("v1", "Pod", "driver"));
+        var index = new PodIndex();
+        var _ =
+                index.update(
+                        TestCaches.snapshot(
+                                Map.of(
+                                        ResourceType.PODS,
+                                        Map.of(driver, Document.empty(), executor, child))),
+                        Set.of(driver, executor));
+        assertThat(index.byWorkload()).containsOnlyKeys(driver);
+
+        Document adopted = json(owned.formatted("batch/v1", "Job", "run"));
+        var _ =
+                index.update(
+                        TestCaches.snapshot(
+                                Map.of(
+                                        ResourceType.PODS,
+                                        Map.of(driver, adopted, executor, child))),
+                        Set.of(driver));
+
+        var job = new ResourceKey(ResourceType.JOBS, Namespace.of("shop"), "run");
+        assertThat(index.byWorkload()).containsOnlyKeys(job);
+        assertThat(index.ownedBy(job)).containsOnlyKeys(driver, executor);
     }
 }

@@ -4,6 +4,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -71,13 +72,14 @@ class PodRefusalsTest {
         return json("{'metadata': {'uid': 'u'}, " + fields + "}");
     }
 
-    private static List<Document> pod(int createdSecond, String ready) {
+    private static List<PodRecord> pod(int createdSecond, String ready) {
         return List.of(
-                json(
-                        """
-                        {'metadata': {'creationTimestamp': '2026-01-01T00:00:0%dZ'},
-                         'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
-                        """
-                                .formatted(createdSecond, ready)));
+                TestCaches.record(
+                        json(
+                                """
+                                {'metadata': {'creationTimestamp': '2026-01-01T00:00:0%dZ'},
+                                 'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
+                                """
+                                        .formatted(createdSecond, ready))));
     }
 }

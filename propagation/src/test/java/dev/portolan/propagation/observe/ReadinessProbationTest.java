@@ -4,7 +4,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.resource.Document;
+import dev.portolan.members.informer.PodRecord;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,34 +20,38 @@ import java.util.Optional;
  * are unknown.
  */
 class ReadinessProbationTest {
+    private static final String OLD = "2026-01-01T00:00:00Z";
+    private static final String NEW = "2026-01-02T00:00:00Z";
+
     private final ReadinessProbation probation = new ReadinessProbation(Duration.ofSeconds(75));
 
     @Test
     void countsOnlyPodsThatBecameReadyAfterTheOutage() {
-        probation.recordOutage(Optional.of(List.of(pod("a", "old"), pod("b", "old"))));
+        probation.recordOutage(Optional.of(List.of(pod("a", OLD), pod("b", OLD))));
         probation.recordOutage(Optional.empty());
-        assertThat(readyLimitAt(0, pod("a", "old"), pod("b", "new"), pod("c", "new"))).isEqualTo(2);
+        assertThat(readyLimitAt(0, pod("a", OLD), pod("b", NEW), pod("c", NEW))).isEqualTo(2);
     }
 
     @Test
     void aNewLeaderDistrustsThePodsItFindsUntilProbationEnds() {
         probation.recordOutage(Optional.empty());
-        assertThat(readyLimitAt(1000, pod("a", "old"))).isZero();
-        assertThat(readyLimitAt(1074, pod("a", "old"))).isZero();
-        assertThat(readyLimitAt(1075, pod("a", "old"))).isPositive();
+        assertThat(readyLimitAt(1000, pod("a", OLD))).isZero();
+        assertThat(readyLimitAt(1074, pod("a", OLD))).isZero();
+        assertThat(readyLimitAt(1075, pod("a", OLD))).isPositive();
     }
 
-    private int readyLimitAt(int second, Document... pods) {
+    private int readyLimitAt(int second, PodRecord... pods) {
         probation.recordObservation(List.of(pods), Instant.ofEpochSecond(second));
         return probation.readyLimit(List.of(pods));
     }
 
-    private static Document pod(String uid, String readySince) {
-        return json(
-                """
-                {'metadata': {'uid': '%s'}, 'status': {'conditions':
-                  [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}}
-                """
-                        .formatted(uid, readySince));
+    private static PodRecord pod(String uid, String readySince) {
+        return TestCaches.record(
+                json(
+                        """
+                        {'metadata': {'uid': '%s'}, 'status': {'conditions':
+                          [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}}
+                        """
+                                .formatted(uid, readySince)));
     }
 }

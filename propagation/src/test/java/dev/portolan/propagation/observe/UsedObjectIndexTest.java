@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,7 +21,6 @@ class UsedObjectIndexTest {
 
     @ParameterizedTest
     @CsvSource({
-        "pods, /spec",
         "replicasets.apps, /spec/template/spec",
         "cronjobs.batch, /spec/jobTemplate/spec/template/spec",
         "controllerrevisions.apps, /data/spec/template/spec"
@@ -42,6 +42,25 @@ class UsedObjectIndexTest {
                 .containsExactly(new ResourceKey(ResourceType.CONFIG_MAPS, SHOP, "v1"));
 
         index.onChanged(new ResourceKey(type, SHOP, "a"), Optional.empty());
+        assertThat(index.used()).isEmpty();
+    }
+
+    @Test
+    void anObjectIsUsedUntilItsLastPodIsGone() {
+        var pod =
+                Optional.of(
+                        TestCaches.record(
+                                json(
+                                        "{'metadata': {'namespace': 'shop'}, 'spec': {'volumes':"
+                                                + " [{'configMap': {'name': 'v1'}}]}}")));
+        var index = new UsedObjectIndex();
+        index.onPodChanged(Optional.empty(), pod);
+        index.onPodChanged(Optional.empty(), pod);
+        index.onPodChanged(pod, Optional.empty());
+        assertThat(index.used())
+                .containsExactly(new ResourceKey(ResourceType.CONFIG_MAPS, SHOP, "v1"));
+
+        index.onPodChanged(pod, Optional.empty());
         assertThat(index.used()).isEmpty();
     }
 }

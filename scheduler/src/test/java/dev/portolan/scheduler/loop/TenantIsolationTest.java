@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
@@ -22,7 +23,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.scheduler.Scheduler;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.cache.ModelInterner;
 import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
 import dev.portolan.scheduler.loop.queue.FairWorkQueue;
 
@@ -397,7 +397,7 @@ final class TenantIsolationTest {
      */
     @Test
     void theInternerKeepsOneOfTheValuesWithEqualHashCodes() {
-        var interner = new ModelInterner();
+        var interner = new WeakInterner();
         List<String> first = interner.intern(List.of("an"));
         assertThat(interner.intern(List.of("an"))).isSameAs(first);
 

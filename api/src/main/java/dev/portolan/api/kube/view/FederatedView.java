@@ -52,7 +52,8 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
         var members = new MemberDirectory(store);
         var access = new ViewAccess(RbacAuthorizer.backedBy(store));
         caches = new ViewCaches(store, members, ports.objects(), clock, random);
-        reads = new ViewReadHandler(store, caches, access, clock);
+        var pager = new MemberPager(store, members, ports.objects(), access);
+        reads = new ViewReadHandler(store, caches, pager, access, clock);
         pods =
                 new MemberPodHandler(
                         members,

@@ -39,6 +39,15 @@ final class MemberFeed {
      */
     private static final long BATCH_BYTES = 256 * 1024;
 
+    /** The reason why the cache may lack objects of a member. */
+    enum Gap {
+        NO_ANSWER,
+        LISTING,
+        TOO_LARGE
+    }
+
+    record Problem(Gap gap, String message) {}
+
     private final ClusterName member;
     private final ViewCaches.Scope scope;
     private final ViewCache cache;
@@ -47,7 +56,10 @@ final class MemberFeed {
     private final Thread thread;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final long firstListDeadlineNanos = System.nanoTime() + FIRST_LIST_TIMEOUT.toNanos();
-    private volatile Optional<String> problem;
+
+    /** Empty while the cache has all objects of the member. */
+    private volatile Optional<Problem> problem;
+
     private volatile boolean stopped;
 
     MemberFeed(
@@ -60,7 +72,9 @@ final class MemberFeed {
         this.cache = cache;
         this.source = source;
 
-        this.problem = Optional.of("member " + member + " has not answered yet");
+        this.problem =
+                Optional.of(
+                        new Problem(Gap.NO_ANSWER, "member " + member + " has not answered yet"));
         this.thread = Thread.ofVirtual().name("view-" + member).unstarted(this::run);
     }
 
@@ -83,8 +97,12 @@ final class MemberFeed {
     }
 
     /** Returns the reason why the member's objects may be missing or out of date. */
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         return problem;
+    }
+
+    private void report(Gap gap, String message) {
+        problem = Optional.of(new Problem(gap, message));
     }
 
     private void run() {
@@ -111,10 +129,10 @@ final class MemberFeed {
         try {
             source.listAndWatch(member, scope.type(), scope.namespace(), pass);
         } catch (MemberException e) {
-            problem = Optional.of("member " + e.getMessage());
+            report(Gap.NO_ANSWER, "member " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.warn("event=view-feed-failed member={} type={}", member, scope.type(), e);
-            problem = Optional.of("member " + member + " sent an invalid object");
+            report(Gap.NO_ANSWER, "member " + member + " sent an invalid object");
         }
         firstAttempt.countDown();
         return pass.isListed;
@@ -127,6 +145,13 @@ final class MemberFeed {
         private long batchBytes;
         private boolean isListed;
         private boolean isTruncated;
+
+        @Override
+        public void onPage() {
+            if (problem.filter(found -> found.gap() == Gap.NO_ANSWER).isPresent()) {
+                report(Gap.LISTING, "member " + member + " is still being listed");
+            }
+        }
 
         @Override
         public void onObject(MemberObject object) {
@@ -167,11 +192,11 @@ final class MemberFeed {
         private void flush() {
             if (!cache.put(batch)) {
                 isTruncated = true;
-                problem =
-                        Optional.of(
-                                "the objects of member "
-                                        + member
-                                        + " exceed the control node's memory for this list");
+                report(
+                        Gap.TOO_LARGE,
+                        "the objects of member "
+                                + member
+                                + " exceed the control node's memory for this list");
             }
             if (!isListed) {
                 batch.stream()

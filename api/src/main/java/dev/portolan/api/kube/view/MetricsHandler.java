@@ -74,6 +74,9 @@ final class MetricsHandler {
         ResourceType type = request.kind().namespaced() ? ResourceType.PODS : ResourceType.NODES;
         ListSelector selector = ListSelector.of(request.request(), request.kind());
         ViewCaches.Opened view = caches.open(type, request.namespace(), request.caller());
+        if (isList) {
+            view.requireWhole(selector);
+        }
         Stream<ViewEntry> candidates =
                 isList
                         ? view.cache().snapshot().entries().stream()

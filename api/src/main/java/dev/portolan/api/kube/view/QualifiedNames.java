@@ -3,12 +3,15 @@ package dev.portolan.api.kube.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.view.MemberObject;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -31,6 +34,17 @@ final class QualifiedNames {
 
     static ResourceKey qualify(ResourceKey key, ClusterName member) {
         return new ResourceKey(key.type(), key.namespace(), qualify(key.name(), member));
+    }
+
+    /** Returns false if a selector rules out a member by {@link #CLUSTER_LABEL}. */
+    static boolean maySelect(ListSelector selector, ClusterName member) {
+        LabelSelector labels = selector.labels();
+        return labels.matchLabels()
+                        .getOrDefault(CLUSTER_LABEL, member.value())
+                        .equals(member.value())
+                && labels.matchExpressions().stream()
+                        .filter(term -> term.key().equals(CLUSTER_LABEL))
+                        .allMatch(term -> term.matches(Map.of(CLUSTER_LABEL, member.value())));
     }
 
     /** Returns the part of a name that would be its member. */

@@ -1,10 +1,12 @@
 package dev.portolan.api.kube.view;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.api.query.ListSelector;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -57,8 +59,30 @@ final class ViewCaches implements AutoCloseable {
      * A cache that is ready to read.
      *
      * @param warnings one for each member whose objects may be missing or out of date
+     * @param incomplete those of them that answer
      */
-    record Opened(ViewCache cache, List<String> warnings) {}
+    record Opened(
+            ViewCache cache,
+            List<String> warnings,
+            Map<ClusterName, MemberFeed.Problem> incomplete) {
+        /** Returns the reason why a list would lack objects of a member that is not down. */
+        Optional<MemberFeed.Problem> gapIn(ListSelector selector) {
+            return Maps.filterKeys(incomplete, member -> QualifiedNames.maySelect(selector, member))
+                    .values()
+                    .stream()
+                    .findFirst();
+        }
+
+        /**
+         * @throws ApiException 503 if there is a {@link #gapIn gap}
+         */
+        void requireWhole(ListSelector selector) {
+            gapIn(selector)
+                    .ifPresent(problem -> {
+                        throw ViewErrors.incomplete(problem);
+                    });
+        }
+    }
 
     private static final class Running {
         final ViewCache cache;
@@ -69,6 +93,9 @@ final class ViewCaches implements AutoCloseable {
         final Map<ClusterName, MemberFeed> feeds = new TreeMap<>();
         Optional<ResourceStore.Subscription> templates = Optional.empty();
         Instant lastUsed = Instant.MIN;
+
+        /** The requests that have opened the cache, and have not abandoned it. */
+        long uses;
 
         Running(ViewCache cache, String user) {
             this.user = user;
@@ -122,20 +149,32 @@ final class ViewCaches implements AutoCloseable {
             feeds = new TreeMap<>(entry.feeds);
         }
         List<String> warnings = new ArrayList<>();
+        Map<ClusterName, MemberFeed.Problem> incomplete = new TreeMap<>();
         for (Map.Entry<ClusterName, MemberFeed> feed : feeds.entrySet()) {
-            boolean isReady = readiness.getOrDefault(feed.getKey(), false);
-            if (isReady) {
-                feed.getValue().awaitFirstList();
+            ClusterName member = feed.getKey();
+            if (!readiness.getOrDefault(member, false)) {
+                warnings.add(ViewErrors.missing(ViewErrors.notReady(member), type));
+                continue;
             }
-            (isReady ? feed.getValue().problem() : Optional.of(ViewErrors.notReady(feed.getKey())))
-                    .ifPresent(problem ->
-                            warnings.add(
-                                    problem
-                                            + "; its "
-                                            + type.plural()
-                                            + " may be missing or out of date"));
+            feed.getValue().awaitFirstList();
+            feed.getValue()
+                    .problem()
+                    .ifPresent(problem -> {
+                        warnings.add(ViewErrors.missing(problem.message(), type));
+                        if (problem.gap() != MemberFeed.Gap.NO_ANSWER) {
+                            incomplete.put(member, problem);
+                        }
+                    });
         }
-        return new Opened(cache, warnings);
+        return new Opened(cache, warnings, incomplete);
+    }
+
+    /** Stops a cache that a request has opened in vain, unless another has used it. */
+    synchronized void abandon(Scope scope, ViewCache cache) {
+        Running entry = running.get(scope);
+        if (entry != null && entry.cache == cache && --entry.uses == 0) {
+            stop(scope);
+        }
     }
 
     private Running use(Scope scope, String user) {
@@ -150,6 +189,7 @@ final class ViewCaches implements AutoCloseable {
             running.put(scope, entry);
         }
         entry.lastUsed = clock.instant();
+        entry.uses++;
         if (!isSweeping) {
             isSweeping = true;
             Thread.ofVirtual().name("view-sweeper").start(this::sweepWhileUsed);

@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.view.MemberObjectSource;
 
 import java.util.List;
@@ -70,5 +71,22 @@ final class ViewErrors {
 
     static String notReady(ClusterName member) {
         return "member " + member + " is not Ready";
+    }
+
+    static String missing(String problem, ResourceType type) {
+        return problem + "; its " + type.plural() + " may be missing or out of date";
+    }
+
+    /** Clients repeat a request by themselves while the member is being listed. */
+    static ApiException incomplete(MemberFeed.Problem problem) {
+        var status =
+                new FailureStatus(
+                        503,
+                        "ServiceUnavailable",
+                        problem.message()
+                                + ", so the list would be incomplete; list in pages (limit=500), or"
+                                + " select fewer namespaces or members");
+        return new ApiException(
+                problem.gap() == MemberFeed.Gap.LISTING ? status.withRetryAfter(5) : status);
     }
 }

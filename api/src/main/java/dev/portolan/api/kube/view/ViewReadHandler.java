@@ -65,6 +65,7 @@ final class ViewReadHandler {
 
     private final ResourceStore store;
     private final ViewCaches caches;
+    private final MemberPager pager;
     private final ViewAccess access;
     private final InstantSource clock;
     private final PagedLists pagedLists = new PagedLists();
@@ -74,9 +75,14 @@ final class ViewReadHandler {
             new MapMaker().weakKeys().makeMap();
 
     ViewReadHandler(
-            ResourceStore store, ViewCaches caches, ViewAccess access, InstantSource clock) {
+            ResourceStore store,
+            ViewCaches caches,
+            MemberPager pager,
+            ViewAccess access,
+            InstantSource clock) {
         this.store = store;
         this.caches = caches;
+        this.pager = pager;
         this.access = access;
         this.clock = clock;
         this.storeReads = new ReadHandler(store, clock);
@@ -120,11 +126,23 @@ final class ViewReadHandler {
                 after.map(ContinueToken::revision)
                         .or(() -> ResourceVersionOptions.exactRevision(http));
         int limit = ListPage.parseLimit(http);
+        if (after.filter(token -> token.revision().equals(MemberPager.REVISION)).isPresent()) {
+            return pageThroughMembers(request, after, limit);
+        }
         ViewCaches.Opened view =
                 caches.open(request.kind().type(), request.namespace(), request.caller());
         List<String> warnings = new ArrayList<>(view.warnings());
         if (exact.isEmpty()) {
             warnings.addAll(syncTemplates(request, view.cache(), consistency(http)));
+            if (limit > 0
+                    && selectedKey(request).isEmpty()
+                    && view.gapIn(selector(request)).isPresent()) {
+                caches.abandon(
+                        new ViewCaches.Scope(request.kind().type(), request.namespace()),
+                        view.cache());
+                return pageThroughMembers(request, after, limit);
+            }
+            requireWhole(request, view, visible);
         }
         Supplier<ResourceList> scan =
                 () ->
@@ -136,6 +154,21 @@ final class ViewReadHandler {
                 pagedLists.page(http, system, selector(request), after, limit, scan), warnings);
     }
 
+    private ApiResponse pageThroughMembers(
+            ResourceRequest request, Optional<ContinueToken> after, int limit)
+            throws InterruptedException {
+        MemberPager.Result result = pager.page(request, after, limit);
+        return renderer(request).renderList(result.page(), result.warnings());
+    }
+
+    /** A request for one name is whole once the cache has that object. */
+    private static void requireWhole(
+            ResourceRequest request, ViewCaches.Opened view, Predicate<ViewEntry> visible) {
+        if (selectedKey(request).flatMap(key -> resolve(view.cache(), key, visible)).isEmpty()) {
+            view.requireWhole(selector(request));
+        }
+    }
+
     ApiResponse watch(ResourceRequest request, Supplier<ApiResponse> stored)
             throws InterruptedException {
         Predicate<ViewEntry> visible = access.require(request, "watch");
@@ -143,7 +176,9 @@ final class ViewReadHandler {
         if (viewRevision(request.request()).isEmpty() && namesTemplate(request)) {
             return watches.watch(kind, request.namespace(), request.request());
         }
-        ViewCache cache = caches.open(kind.type(), request.namespace(), request.caller()).cache();
+        ViewCaches.Opened view = caches.open(kind.type(), request.namespace(), request.caller());
+        requireWhole(request, view, visible);
+        ViewCache cache = view.cache();
         ViewCache.Lens lens = lens(request, cache, visible);
         return watches.watch(
                 kind,

@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.view;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,6 +15,7 @@ import dev.portolan.model.view.ResourceMetricsSource;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,12 @@ import java.util.stream.Stream;
 final class FakeMembers implements MemberObjectSource {
     /** Members that accept a request and never answer. */
     final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
+
+    /** Members whose pages answer, but whose whole list takes for ever. */
+    final Set<ClusterName> large = ConcurrentHashMap.newKeySet();
+
+    /** Members whose pages fail. */
+    final Set<ClusterName> broken = ConcurrentHashMap.newKeySet();
 
     final List<PodStreams.Request> streamRequests = new CopyOnWriteArrayList<>();
     final List<EndlessStream> streams = new CopyOnWriteArrayList<>();
@@ -141,6 +149,8 @@ final class FakeMembers implements MemberObjectSource {
             throws InterruptedException {
         lists.incrementAndGet();
         hangIfSilent(member);
+        listener.onPage();
+        new CountDownLatch(large.contains(member) ? 1 : 0).await();
         var watch = new Watch(member, type, listener);
         synchronized (this) {
             objects.values().stream()
@@ -155,6 +165,26 @@ final class FakeMembers implements MemberObjectSource {
         } finally {
             watches.remove(watch);
         }
+    }
+
+    /** The token is the name of the next pod, as in Kubernetes. */
+    @Override
+    public Page list(ClusterName member, PageRequest request) {
+        if (broken.contains(member)) {
+            throw MemberException.unreachable(member, "connection refused");
+        }
+        List<MemberObject> rest =
+                objects.values().stream()
+                        .filter(pod ->
+                                pod.member().equals(member)
+                                        && pod.content().name().compareTo(request.after()) >= 0)
+                        .sorted(Comparator.comparing(pod -> pod.content().name()))
+                        .toList();
+        return rest.size() > request.limit()
+                ? new Page(
+                        rest.subList(0, request.limit()),
+                        rest.get(request.limit()).content().name())
+                : new Page(rest, "");
     }
 
     private void hangIfSilent(ClusterName member) throws InterruptedException {

@@ -134,6 +134,52 @@ class FederatedViewIT {
     }
 
     @Test
+    void aListThatTheCacheCannotServeIsWholeOrFails() {
+        var beta = new ClusterName("beta");
+        members.large.add(beta);
+        var _ = view.create(PODS, PROBE);
+        members.putPod("alpha", "default", "a", "Deployment", "web");
+        members.putPod("beta", "default", "b", "Deployment", "web");
+        members.putPod("beta", "default", "c-hidden", "", "");
+        members.putPod("beta", "other", "d", "Deployment", "web");
+        members.putPod("beta", "default", "e", "Deployment", "web");
+
+        assertThat(view.get(ANN, PODS).text("message"))
+                .contains("member beta is still being listed", "list in pages");
+        assertThat(view.names(ANN, PODS + "?labelSelector=portolan.dev/cluster=alpha"))
+                .containsExactly("a.alpha");
+
+        List<String> names = new ArrayList<>();
+        List<String> urls = new ArrayList<>(List.of(PODS + "?limit=1"));
+        for (int page = 0; page < urls.size(); page++) {
+            names.addAll(view.names(ANN, urls.get(page)));
+            view.get(ANN, urls.get(page))
+                    .optionalText("metadata", "continue")
+                    .ifPresent(token -> urls.add(PODS + "?limit=1&continue=" + token));
+        }
+        assertThat(names).containsExactly("probe", "a.alpha", "b.beta", "e.beta");
+        assertThat(
+                        view.get(
+                                        ANN,
+                                        urls.getLast()
+                                                .replace(
+                                                        PODS,
+                                                        "/apis/apps/v1/namespaces/default/replicasets"))
+                                .text("code"))
+                .as("a token of another list")
+                .isEqualTo("410");
+
+        members.broken.add(beta);
+        assertThat(view.warnings(urls.get(2)))
+                .singleElement()
+                .asString()
+                .contains("beta", "may be missing");
+        assertThat(view.get(ANN, urls.get(3)).text("code"))
+                .as("a member that fails halfway")
+                .isEqualTo("503");
+    }
+
+    @Test
     void aSilentMemberGivesAWarning() {
         members.silent.add(new ClusterName("beta"));
         members.putPod("alpha", "default", "a", "Deployment", "web");

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.cache;
 
 import com.google.common.collect.Maps;
 
+import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
@@ -9,8 +10,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
 
-import java.lang.ref.WeakReference;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +20,8 @@ import java.util.stream.Collectors;
  * clusters and namespaces, so equal values are replaced by one instance. Fields that only explain a
  * decision are dropped. Not thread-safe.
  */
-public final class ModelInterner {
-    /**
-     * The table is cleared at this size. Values that were already interned stay shared among their
-     * holders.
-     */
-    private static final int MAX_ENTRIES = 16_384;
-
-    /**
-     * One value for each hash code, so that labels with equal hash codes cannot form a chain. The
-     * references are weak, so that the values of deleted objects take no memory.
-     */
-    private final Map<Integer, WeakReference<Object>> valuesByHash = new HashMap<>();
+final class ModelInterner {
+    private final WeakInterner values = new WeakInterner();
 
     /**
      * Returns a copy without verdicts, history and conditions, which remain in the stored object.
@@ -113,20 +102,7 @@ public final class ModelInterner {
         return shares.stream().map(this::intern).toList();
     }
 
-    /** Returns an equal instance from the table, or adds and returns the given one. */
-    @SuppressWarnings("unchecked")
-    // The cast is safe: equal values have the same type.
-    public <T> T intern(T value) {
-        if (valuesByHash.size() >= MAX_ENTRIES) {
-            valuesByHash.clear();
-        }
-        int hash = value.hashCode();
-        WeakReference<Object> reference = valuesByHash.get(hash);
-        Object canonical = reference == null ? null : reference.get();
-        if (canonical != null && canonical.equals(value)) {
-            return (T) canonical;
-        }
-        valuesByHash.put(hash, new WeakReference<>(value));
-        return value;
+    private <T> T intern(T value) {
+        return values.intern(value);
     }
 }

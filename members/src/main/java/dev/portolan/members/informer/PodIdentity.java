@@ -1,9 +1,9 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.informer;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 
+import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;
@@ -16,19 +16,11 @@ import java.util.TreeMap;
  * which take a fraction of the memory of collections.
  */
 public record PodIdentity(String packedLabels, String packedAddresses) {
-    private static final String FIELD = "identity";
+
     private static final int MAX_LABEL_CHARS = 4_096;
 
-    /**
-     * Reads a complete or cached pod. Empty if it has no address of its own, or labels beyond 4
-     * KiB.
-     */
-    static Optional<PodIdentity> of(Document pod) {
-        if (pod.has(FIELD)) {
-            return Optional.of(
-                    new PodIdentity(
-                            pod.at(FIELD).path(0).asText(), pod.at(FIELD).path(1).asText()));
-        }
+    /** Reads a pod. Empty if it has no address of its own, or labels beyond 4 KiB. */
+    static Optional<PodIdentity> of(Document pod, WeakInterner shared) {
         if (!pod.has("status", "podIPs") || pod.at("spec", "hostNetwork").asBoolean()) {
             return Optional.empty();
         }
@@ -36,13 +28,7 @@ public record PodIdentity(String packedLabels, String packedAddresses) {
         String addresses = String.join(",", pod.at("status", "podIPs").findValuesAsText("ip"));
         return labels.length() > MAX_LABEL_CHARS
                 ? Optional.empty()
-                : Optional.of(new PodIdentity(labels, addresses));
-    }
-
-    /** Copies what {@link #of} reads into a pod's cached form. */
-    static void retain(Document pod, ObjectNode cached) {
-        of(pod).ifPresent(identity ->
-                cached.putArray(FIELD).add(identity.packedLabels).add(identity.packedAddresses));
+                : Optional.of(new PodIdentity(shared.intern(labels), addresses));
     }
 
     public Map<String, String> labels() {
