@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** The slow, repeated walk of an audit over the keys of one loop. Not thread-safe. */
 public final class AuditPass<K> {
-    static final int KEYS_PER_STEP = 100;
+    static final int KEYS_PER_STEP = 25;
     static final Duration STEP_INTERVAL = Duration.ofSeconds(10);
     public static final Duration PASS_INTERVAL = Duration.ofMinutes(5);
 

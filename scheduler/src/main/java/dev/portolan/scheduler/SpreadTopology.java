@@ -1,5 +1,6 @@
 package dev.portolan.scheduler;
 
+import com.google.common.primitives.ImmutableIntArray;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.model.policy.PlacementPolicy;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /**
  * The tree of failure domains, such as regions and zones, that a policy's spread rules define over
@@ -24,9 +24,9 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
     /** Splits ranked clusters into the groups of a level, in the order of their best clusters. */
     List<int[]> groups(int level, int[] clusters) {
         int[] domains = fleet.domains(levels.get(level).by());
-        Map<Integer, IntStream.Builder> groups = new LinkedHashMap<>();
+        Map<Integer, ImmutableIntArray.Builder> groups = new LinkedHashMap<>();
         for (int c : clusters) {
-            groups.computeIfAbsent(domains[c], domain -> IntStream.builder()).add(c);
+            groups.computeIfAbsent(domains[c], domain -> ImmutableIntArray.builder()).add(c);
         }
         return groups.values().stream().map(group -> group.build().toArray()).toList();
     }

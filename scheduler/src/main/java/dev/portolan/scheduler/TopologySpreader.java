@@ -283,9 +283,13 @@ final class TopologySpreader {
                             caps[c] - capsWithoutGrowth[c]));
         }
         int[] chosen = chooser.choose(rule, replicas, allSlots);
-        List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
+        List<DivisionSlot> slots = new ArrayList<>(chosen.length);
+        int[] minReplicas = new int[chosen.length];
+        for (int i = 0; i < chosen.length; i++) {
+            slots.add(allSlots.get(chosen[i]));
+            minReplicas[i] = floors[clusters[chosen[i]]];
+        }
         int[] shares = divideOverSlots(rule, replicas, slots);
-        int[] minReplicas = Arrays.stream(chosen).map(i -> floors[clusters[i]]).toArray();
         meetMinimumsAndSkew(rule, shares, slots, minReplicas, replicas);
         raiseToMinimums(shares, slots, minReplicas, replicas);
         for (int i = 0; i < chosen.length; i++) {

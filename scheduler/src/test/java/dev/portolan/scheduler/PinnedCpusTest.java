@@ -81,6 +81,20 @@ final class PinnedCpusTest {
     }
 
     @Test
+    void theReservationOfAPodThatGrowsDoesNotCountAgainstIt() {
+        var running = ResourceVector.parse(Map.of("cpu", "2", "memory", "1Gi", "pods", "1"));
+        var member =
+                member(false, 0).withPendingReservation(ResourceVector.parse(Map.of("cpu", "1")));
+        var request =
+                pods("3")
+                        .placedOn("fra", 1)
+                        .withObservedUsage("fra", running)
+                        .requestWith(aPolicy("p").dividing(Division.Pack));
+
+        assertThat(placed(member, request)).isEqualTo(3);
+    }
+
+    @Test
     void aRefusalNamesTheFreeCpusAndPreemptionFreesNone() {
         var request =
                 pods("7")

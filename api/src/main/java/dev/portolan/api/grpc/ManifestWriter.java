@@ -146,7 +146,7 @@ final class ManifestWriter {
                         "application/json",
                         "application/apply-patch+yaml",
                         fieldManager,
-                        object.toString().getBytes(StandardCharsets.UTF_8),
+                        Document.wrap(object).toBytes(),
                         caller);
         return new ResourceRequest(
                 kind,

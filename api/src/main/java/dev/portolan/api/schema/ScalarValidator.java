@@ -7,10 +7,11 @@ import dev.portolan.api.schema.ValidationReport.Cause;
 import dev.portolan.model.quantity.Quantity;
 
 import java.time.DateTimeException;
-import java.time.OffsetDateTime;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,7 +29,7 @@ final class ScalarValidator {
      */
     private static final Pattern RFC_3339 =
             Pattern.compile(
-                    "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
+                    "(\\d{4})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)(?:\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
 
     record Violation(Cause cause, String message) {}
 
@@ -149,10 +150,24 @@ final class ScalarValidator {
     }
 
     private static boolean isTime(String text) {
+        Matcher time = RFC_3339.matcher(text);
+        if (!time.matches()) {
+            return false;
+        }
         try {
+            // Every write has a time, and OffsetDateTime.parse takes several times as long.
+            IntUnaryOperator part = group -> Integer.parseInt(time.group(group));
+            var local =
+                    LocalDateTime.of(
+                            part.applyAsInt(1),
+                            part.applyAsInt(2),
+                            part.applyAsInt(3),
+                            part.applyAsInt(4),
+                            part.applyAsInt(5),
+                            part.applyAsInt(6));
             // Member clusters serve times in UTC, and Go parses only four-digit years.
-            int year = OffsetDateTime.parse(text).withOffsetSameInstant(ZoneOffset.UTC).getYear();
-            return RFC_3339.matcher(text).matches() && year >= 0 && year <= 9999;
+            int year = local.minusSeconds(ZoneOffset.of(time.group(7)).getTotalSeconds()).getYear();
+            return year >= 0 && year <= 9999;
         } catch (DateTimeException e) {
             return false;
         }

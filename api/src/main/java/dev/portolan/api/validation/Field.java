@@ -2,7 +2,7 @@ package dev.portolan.api.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
 
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.quantity.Quantity;
@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +19,6 @@ import java.util.function.Supplier;
  * The path is only rendered for an error.
  */
 final class Field {
-    private static final Splitter DOTS = Splitter.on('.');
 
     private final @Nullable Field parent;
 
@@ -53,14 +51,10 @@ final class Field {
 
     /** Returns the field with a name, or with a path of names that dots separate. */
     Field get(String path) {
-        if (path.indexOf('.') < 0) {
-            return new Field(this, path, 0, value.path(path), old.path(path), findings);
-        }
-        Field field = this;
-        for (String name : DOTS.split(path)) {
-            field = field.get(name);
-        }
-        return field;
+        int dot = path.indexOf('.');
+        return dot < 0
+                ? new Field(this, path, 0, value.path(path), old.path(path), findings)
+                : get(path.substring(0, dot)).get(path.substring(dot + 1));
     }
 
     /** Returns an entry of a map. */
@@ -81,7 +75,7 @@ final class Field {
     }
 
     List<String> keys() {
-        return value.propertyStream().map(Map.Entry::getKey).toList();
+        return ImmutableList.copyOf(value.fieldNames());
     }
 
     /** Returns the enclosing field; the root is its own parent. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -46,6 +47,19 @@ final class IndirectLossStoriesTest {
         federation = new VirtualFederation(1, directory);
         alpha = federation.member("alpha");
         apply("{apiVersion: v1, kind: Namespace, metadata: {name: apps}}");
+    }
+
+    @Test
+    void aNamespaceStaysAndSaysWhyWhileOneOfItsKindsCannotBeListed() {
+        ResourceKey namespace = ResourceKey.of(ResourceType.NAMESPACES, "apps");
+        federation.play(new Act.Apply("web"), WATCH);
+        alpha.brokenPaths.add("/api/v1/namespaces/apps/persistentvolumeclaims");
+
+        federation.play(new Act.Delete(namespace), new Act.Wait(240));
+
+        assertThat(alpha.get(namespace)).isPresent();
+        assertThat(federation.operator.get(MemberCluster.key(alpha.name)).orElseThrow().toJson())
+                .contains("NamespacesRetained", "a request has failed");
     }
 
     @Test

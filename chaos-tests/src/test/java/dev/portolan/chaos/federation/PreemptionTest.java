@@ -93,6 +93,32 @@ final class PreemptionTest {
                 });
     }
 
+    @Test
+    void aRestoredPreemptionStopsNoPodBeforeTheResume() {
+        run(
+                1,
+                harness -> {
+                    VirtualFederation federation = harness.federation;
+                    harness.join("alpha", 4);
+                    harness.put(deployment("batch", 4, "900m", "low"));
+                    harness.settle();
+                    var bank = deployment("bank", 2, "900m", "high");
+                    harness.put(bank);
+                    harness.settle();
+                    federation.play(new Act.BackUp(), new Act.Delete(Manifests.keyOf(bank)));
+                    harness.settle();
+
+                    federation.play(new Act.Restore(0));
+                    harness.settle();
+                    assertThat(harness.replicasByCluster("batch")).isEqualTo(Map.of("alpha", 2));
+                    assertThat(LossChecks.runningPods(federation.members, "batch")).isEqualTo(4);
+
+                    federation.play(new Act.Resume());
+                    harness.settle();
+                    assertThat(LossChecks.runningPods(federation.members, "bank")).isEqualTo(2);
+                });
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, 40);
     }

@@ -145,7 +145,10 @@ final class VirtualClients implements MemberClients {
                         HttpResponse.class,
                         (_, method, _) ->
                                 switch (method.getName()) {
-                                    case "code" -> response.code();
+                                    case "code" ->
+                                            member.brokenPaths.contains(request.uri().getPath())
+                                                    ? 500
+                                                    : response.code();
                                     case "body" -> response.body();
                                     default -> throw unsupported(method);
                                 });

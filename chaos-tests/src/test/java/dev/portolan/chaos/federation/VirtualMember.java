@@ -32,6 +32,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -64,6 +65,9 @@ final class VirtualMember {
 
     /** This member's part of the round-trip time to each peer. */
     int latencyMillis = 5;
+
+    /** The paths at which the API server answers 500. */
+    final Set<String> brokenPaths = new HashSet<>();
 
     /** The time that a list of all pods takes. */
     Duration podListTime = Duration.ZERO;

@@ -6,6 +6,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
 
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
@@ -14,8 +15,9 @@ import javax.management.openmbean.CompositeData;
 /**
  * Spaces out G1's periodic collections if the heap is large, and while they free nothing. They
  * shrink the heap of a quiet daemon, but each marks all live objects, which takes seconds of CPU
- * time in a large federation. With another collector, or without {@code G1PeriodicGCInterval}, this
- * does nothing.
+ * time in a large federation. After a burst that has filled the old generation, it brings them
+ * forward instead; see {@link BurstCleanup}. With another collector, or without {@code
+ * G1PeriodicGCInterval}, this does nothing.
  */
 public final class IdleCollections {
     private static final String INTERVAL_OPTION = "G1PeriodicGCInterval";
@@ -38,7 +40,11 @@ public final class IdleCollections {
         HotSpotDiagnosticMXBean options =
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         long intervalMillis = Long.parseLong(options.getVMOption(INTERVAL_OPTION).getValue());
+        if (intervalMillis == 0) {
+            return;
+        }
         var collections = new IdleCollections();
+        var cleanup = new BurstCleanup();
         NotificationListener listener =
                 (notification, _) -> {
                     String cause =
@@ -46,12 +52,15 @@ public final class IdleCollections {
                                             (CompositeData) notification.getUserData())
                                     .getGcCause();
                     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+                    boolean isPeriodic = cause.equals(PERIODIC_CAUSE);
                     int factor =
                             collections.intervalFactorAfter(
-                                    cause.equals(PERIODIC_CAUSE),
-                                    heap.getCommitted(),
-                                    heap.getUsed());
-                    options.setVMOption(INTERVAL_OPTION, Long.toString(factor * intervalMillis));
+                                    isPeriodic, heap.getCommitted(), heap.getUsed());
+                    long nextMillis =
+                            cleanup.intervalAfter(isPeriodic, heap.getUsed())
+                                    .map(Duration::toMillis)
+                                    .orElse(factor * intervalMillis);
+                    options.setVMOption(INTERVAL_OPTION, Long.toString(nextMillis));
                 };
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector.getName().equals("G1 Young Generation")

@@ -27,6 +27,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.view.MemberObject;
+import dev.portolan.model.view.MemberObjectSource;
 import dev.portolan.model.view.MemberViewPorts;
 import dev.portolan.model.view.PodStreams;
 import dev.portolan.model.view.ResourceMetricsSource;
@@ -44,9 +45,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Tests the members' side of the federated view on a follower, against an API server without
@@ -199,6 +202,33 @@ class MemberViewPortsIT {
         assertThat(usage.nodes().getFirst().usage()).isEqualTo(new Usage(2_000_000_000L, 1L << 30));
         assertThat(usage.pods().values().iterator().next().containers())
                 .containsExactly(Map.entry("main", new Usage(1_500_000, 3072)));
+    }
+
+    @Test
+    void aPageOfLargeObjectsIsShorterAndLeavesNoneOut() throws InterruptedException {
+        String metadata =
+                "labels: {size: large}, annotations: {a: %s}".formatted("x".repeat(1_000_000));
+        IntStream.range(0, 10).forEach(i -> put(ResourceType.PODS, "large-" + i, 11, metadata));
+
+        List<Integer> sizes = new ArrayList<>();
+        String next = "";
+        do {
+            var page =
+                    ports.objects()
+                            .list(
+                                    EDGE,
+                                    new MemberObjectSource.PageRequest(
+                                            ResourceType.PODS,
+                                            Namespace.NONE,
+                                            "size=large",
+                                            next,
+                                            500,
+                                            true));
+            sizes.add(page.items().size());
+            next = page.next();
+        } while (!next.isEmpty());
+
+        assertThat(sizes).containsExactly(8, 2);
     }
 
     @Test

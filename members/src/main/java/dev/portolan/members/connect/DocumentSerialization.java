@@ -1,10 +1,14 @@
 package dev.portolan.members.connect;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Preconditions;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
@@ -20,7 +24,11 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The JSON codec of the members' clients. It parses the objects of a list or a watch once, into the
@@ -28,7 +36,13 @@ import java.util.Objects;
  * convert each object three times, through deserializers for the whole typed model. Thread-safe.
  */
 public final class DocumentSerialization extends KubernetesSerialization {
-    private static final String TREE = "tree";
+    private static final String CONTENT = "content";
+    private static final Set<String> IDENTITY =
+            Set.of("apiVersion", "kind", "namespace", "name", "resourceVersion", "continue");
+
+    private interface Content {
+        ObjectNode tree();
+    }
 
     DocumentSerialization() {
         super(new JsonMapper(), /* searchClassloaders= */ false);
@@ -40,7 +54,9 @@ public final class DocumentSerialization extends KubernetesSerialization {
      * which prove that it is no copy.
      */
     public static Document documentOf(GenericKubernetesResource object) {
-        var root = (ObjectNode) Objects.requireNonNull(object.getAdditionalProperties().get(TREE));
+        ObjectNode root =
+                ((Content) Objects.requireNonNull(object.getAdditionalProperties().get(CONTENT)))
+                        .tree();
         if (root.get("metadata") instanceof ObjectNode metadata) {
             if (metadata.path("annotations").has(ManagedMetadata.CONTENT_DIGEST)
                     && ManagedMetadata.isWrittenOnlyByOthers(Document.wrap(root))) {
@@ -82,30 +98,82 @@ public final class DocumentSerialization extends KubernetesSerialization {
             return super.unmarshal(json, type);
         }
         try {
-            return (T) listOf(Document.parse(json.readAllBytes()));
+            return (T) listOf(json.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A response without items, such as a proxy's, must not pass for an empty list. */
-    private static GenericKubernetesResourceList listOf(Document page) {
-        var metadata = new ListMeta();
-        page.optionalText("metadata", "resourceVersion").ifPresent(metadata::setResourceVersion);
-        page.optionalText("metadata", "continue").ifPresent(metadata::setContinue);
+    /**
+     * Leaves each item as bytes until the informer stores it. The trees of a whole page take ten
+     * times its size, outlive young collections, and so would make the heap grow.
+     */
+    private static GenericKubernetesResourceList listOf(byte[] page) throws IOException {
         var list = new GenericKubernetesResourceList();
-        list.setMetadata(metadata);
-        list.setItems(
-                page.node()
-                        .required("items")
-                        .valueStream()
-                        .map(DocumentSerialization::resourceOf)
-                        .toList());
+        list.setMetadata(new ListMeta());
+        boolean hasItems = false;
+        try (JsonParser parser = Json.mapper().createParser(page)) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String field = parser.currentName();
+                JsonToken value = parser.nextToken();
+                hasItems |= field.equals("items");
+                if (field.equals("items") && value == JsonToken.START_ARRAY) {
+                    list.setItems(readItems(parser, page));
+                } else if (field.equals("metadata") && value == JsonToken.START_OBJECT) {
+                    ObjectNode metadata = readIdentity(parser);
+                    list.getMetadata()
+                            .setResourceVersion(metadata.path("resourceVersion").textValue());
+                    list.getMetadata().setContinue(metadata.path("continue").textValue());
+                } else {
+                    parser.skipChildren();
+                }
+            }
+        }
+        // Another response, such as a proxy's, must not pass for an empty list.
+        Preconditions.checkArgument(hasItems, "the response has no items");
         return list;
+    }
+
+    private static List<GenericKubernetesResource> readItems(JsonParser parser, byte[] page)
+            throws IOException {
+        List<GenericKubernetesResource> items = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            Preconditions.checkArgument(
+                    parser.isExpectedStartObjectToken(), "an item is no object");
+            int start = (int) parser.currentTokenLocation().getByteOffset();
+            ObjectNode identity = readIdentity(parser);
+            int end = (int) parser.currentLocation().getByteOffset();
+            items.add(
+                    resourceOf(
+                            identity, () -> Json.readObject(Arrays.copyOfRange(page, start, end))));
+        }
+        return items;
+    }
+
+    /** Reads an object to its end, and returns only the fields that the informer needs. */
+    private static ObjectNode readIdentity(JsonParser parser) throws IOException {
+        ObjectNode identity = Json.mapper().createObjectNode();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String field = parser.currentName();
+            JsonToken value = parser.nextToken();
+            if (value == JsonToken.VALUE_STRING && IDENTITY.contains(field)) {
+                identity.put(field, parser.getText());
+            } else if (value == JsonToken.START_OBJECT && field.equals("metadata")) {
+                identity.set(field, readIdentity(parser));
+            } else {
+                parser.skipChildren();
+            }
+        }
+        return identity;
     }
 
     /** Wraps an object for an informer; the inverse of {@link #documentOf}. */
     public static GenericKubernetesResource resourceOf(JsonNode object) {
+        return resourceOf(object, () -> (ObjectNode) object);
+    }
+
+    private static GenericKubernetesResource resourceOf(JsonNode object, Content content) {
         JsonNode source = object.path("metadata");
         var metadata = new ObjectMeta();
         metadata.setNamespace(source.path("namespace").textValue());
@@ -115,7 +183,7 @@ public final class DocumentSerialization extends KubernetesSerialization {
         resource.setApiVersion(object.path("apiVersion").textValue());
         resource.setKind(object.path("kind").textValue());
         resource.setMetadata(metadata);
-        resource.setAdditionalProperty(TREE, object);
+        resource.setAdditionalProperty(CONTENT, content);
         return resource;
     }
 }

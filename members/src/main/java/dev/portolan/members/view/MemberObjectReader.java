@@ -143,7 +143,11 @@ final class MemberObjectReader implements MemberObjectSource {
             throws InterruptedException {
         ApiCatalog.Resource resource = resource(request.type());
         Namespace namespace = request.namespace();
-        var owners = new OwnerChains(link, Optional.of(namespace).filter(one -> !one.isNone()));
+        // A list of the owners pays only for a full page of one namespace.
+        var owners =
+                new OwnerChains(
+                        link,
+                        Optional.of(namespace).filter(one -> !one.isNone() && limit == PAGE_SIZE));
         var bytes = new AtomicLong();
         JsonResponse.ObjectConsumer collect =
                 item -> {
@@ -161,7 +165,11 @@ final class MemberObjectReader implements MemberObjectSource {
                                             : Optional.empty()));
                 };
         try (JsonResponse page =
-                link.get(resource.path(namespace.name(), "") + pageQuery(limit, request.after()))) {
+                link.get(
+                        resource.path(namespace.name(), "")
+                                + pageQuery(limit, request.after())
+                                + "&labelSelector="
+                                + encode(request.labelSelector()))) {
             link.requireSuccess(page);
             return page.withDeadline()
                     .forEachItem("items", Set.of("metadata"), collect)

@@ -1,9 +1,14 @@
 package dev.portolan.model.quantity;
 
+import com.google.common.base.CharMatcher;
+
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +37,9 @@ public final class Quantity {
     /** Bounds the parsing time, which is quadratic in the number of digits. */
     private static final int MAX_LENGTH = 64;
 
+    private static final Map<String, BigDecimal> FACTORS = factors();
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
+
     private Quantity() {}
 
     /**
@@ -43,6 +51,12 @@ public final class Quantity {
         if (text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException(
                     "a quantity has at most " + MAX_LENGTH + " characters, not " + text.length());
+        }
+        // Nearly all quantities are a whole number and a suffix, and need no pattern.
+        String unit = DIGITS.trimLeadingFrom(text);
+        if (unit.length() < text.length() && FACTORS.containsKey(unit)) {
+            return new BigDecimal(text.substring(0, text.length() - unit.length()))
+                    .multiply(factor(unit));
         }
         Matcher matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {
@@ -128,17 +142,17 @@ public final class Quantity {
     }
 
     private static BigDecimal factor(String suffix) {
-        if (suffix.length() == 2) {
-            return BigDecimal.TWO.pow(10 * (PREFIX_LETTERS.indexOf(suffix.charAt(0)) + 1));
+        return Objects.requireNonNull(FACTORS.get(suffix));
+    }
+
+    private static Map<String, BigDecimal> factors() {
+        Map<String, BigDecimal> factors = new HashMap<>();
+        for (int i = 0; i < DECIMAL_SUFFIXES.size(); i++) {
+            factors.put(DECIMAL_SUFFIXES.get(i), BigDecimal.ONE.movePointRight(3 * i - NANO_SCALE));
         }
-        return switch (suffix) {
-            case "n" -> BigDecimal.ONE.movePointLeft(9);
-            case "u" -> BigDecimal.ONE.movePointLeft(6);
-            case "m" -> BigDecimal.ONE.movePointLeft(3);
-            case "k" -> BigDecimal.ONE.movePointRight(3);
-            default ->
-                    BigDecimal.ONE.movePointRight(
-                            3 * (PREFIX_LETTERS.indexOf(suffix.charAt(0)) + 1));
-        };
+        for (int i = 0; i < PREFIX_LETTERS.length(); i++) {
+            factors.put(PREFIX_LETTERS.charAt(i) + "i", BigDecimal.valueOf(1L << (10 * (i + 1))));
+        }
+        return Map.copyOf(factors);
     }
 }

@@ -122,7 +122,8 @@ public final class Json {
         }
     }
 
-    static ObjectNode readObject(byte[] json) {
+    /** Parses exactly one JSON object, or throws {@link DocumentException}. */
+    public static ObjectNode readObject(byte[] json) {
         try {
             JsonNode node = MAPPER.readTree(json);
             if (node instanceof ObjectNode object) {

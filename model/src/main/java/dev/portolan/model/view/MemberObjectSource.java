@@ -65,6 +65,7 @@ public interface MemberObjectSource {
     record PageRequest(
             ResourceType type,
             Namespace namespace,
+            String labelSelector,
             String after,
             int limit,
             boolean findsTemplates) {}

@@ -1,5 +1,7 @@
 package dev.portolan.model.workload;
 
+import com.google.common.collect.Iterables;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.VolumeAffinity;
@@ -94,8 +96,8 @@ public record Workload(
     /** Returns true if all replicas mount one claim by name, which may exist only in a member. */
     public boolean sharesClaim() {
         return request.pods() > 0
-                && dependencies.stream()
-                        .anyMatch(key -> key.type().equals(ResourceType.VOLUME_CLAIMS));
+                && Iterables.any(
+                        dependencies, key -> key.type().equals(ResourceType.VOLUME_CLAIMS));
     }
 
     /** Returns the volumes of which each replica has its own. */

@@ -186,7 +186,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
             if (!attempt.view().observed()
                     && PodListRule.needsPods(key.object(), attempt.snapshot(), attempt.view())) {
                 // A write stays pending, so that no object of a later tier overtakes it.
-                if (step.plan().action() instanceof CopyPlan.Nothing) {
+                if (!step.plan().writes()) {
                     member.copies().discard(attempt);
                 }
                 return ReconcileResult.DONE;

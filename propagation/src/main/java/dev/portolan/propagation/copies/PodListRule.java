@@ -21,8 +21,7 @@ final class PodListRule {
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SECRETS,
                     ResourceType.SERVICE_ACCOUNTS,
-                    ResourceType.SERVICES,
-                    ResourceType.NETWORK_POLICIES);
+                    ResourceType.SERVICES);
 
     private PodListRule() {}
 

@@ -133,8 +133,7 @@ final class UpdateTurns {
                     Sets.union(leader.views().holdersOf(key), desired.shares().keySet())) {
                 // A write is forgotten after the view shows it, so the view is read second.
                 int granted = unseenAllowance(name, key);
-                MemberView seen = leader.views().view(name);
-                MemberView view = name.equals(member) ? seen.includingPreliminary() : seen;
+                MemberView view = leader.views().view(name).includingPreliminary();
                 snapshot.members()
                         .find(name)
                         .map(FederationSnapshot.Member::cluster)
@@ -191,7 +190,9 @@ final class UpdateTurns {
                     // serve. So does a pod within minReadySeconds.
                     cluster.name().equals(member)
                             ? Math.max(report.available(), report.ready())
-                            : Math.min(report.available(), report.confirmedReady()),
+                            : Math.min(
+                                    report.available(),
+                                    view.observed() ? report.confirmedReady() : 0),
                     Math.max(granted, isUpdating ? RollingUpdate.allowanceOf(key.type(), copy) : 0),
                     report.unreadyOld() + refused,
                     report.lacksRoom(),

@@ -177,7 +177,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     SyncRequirement.SEPARATE,
                     () -> announce(type));
         }
-        watches.watchPods((key, pod) -> CachedFields.reducePod(key, pod, federation), onChange);
+        // Edits wait for the other lists, which that of the pods would slow. So a new leader starts
+        // it last.
+        if (statusCache.view(connection.member()).observed()) {
+            watchPods();
+        }
         boolean isNew = !connected;
         connected = true;
         if (isNew || probation.isDueToEnd(clock.instant())) {
@@ -239,6 +243,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                             "the API server answers, but no node is Ready"));
         }
         return watches.listFailure();
+    }
+
+    private void watchPods() {
+        watches.watchPods((key, pod) -> CachedFields.reducePod(key, pod, federation), onChange);
     }
 
     private void watch(ResourceType type, Map<String, String> labels, SyncRequirement requirement) {
@@ -352,6 +360,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         if (lacksPods) {
             statusCache.update(
                     connection.member(), view -> view.withPreliminary(Optional.of(observation)));
+            watchPods();
             return false;
         }
         podsByWorkload = views.podsByWorkload();

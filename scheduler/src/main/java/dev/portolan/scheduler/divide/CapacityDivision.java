@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.divide;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -10,7 +11,8 @@ import java.util.List;
 public final class CapacityDivision implements DivisionStrategy {
     @Override
     public int[] divide(int replicas, List<DivisionSlot> slots) {
-        int[] retained = slots.stream().mapToInt(DivisionSlot::retainable).toArray();
+        int[] retained = new int[slots.size()];
+        Arrays.setAll(retained, i -> slots.get(i).retainable());
         int[] zeros = new int[slots.size()];
         long totalRetained = 0;
         for (int count : retained) {

@@ -179,7 +179,10 @@ public final class ClusterRanking {
      * candidate.
      */
     public double totalScore(int cluster) {
-        int index = Arrays.binarySearch(candidates, cluster);
+        int index =
+                candidates.length == context.clusterCount()
+                        ? cluster
+                        : Arrays.binarySearch(candidates, cluster);
         return index < 0 ? 0 : totals[index];
     }
 

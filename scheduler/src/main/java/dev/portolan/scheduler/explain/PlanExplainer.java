@@ -287,11 +287,14 @@ public final class PlanExplainer {
                         : "not needed";
         return cause
                 + describeFit(cluster)
-                + String.format(
-                        Locale.ROOT,
-                        "; scores %.1f, and the chosen clusters at least %.1f",
-                        ranking.totalScore(cluster),
-                        lowestChosenScore);
+                + "; scores "
+                + roundToTenths(ranking.totalScore(cluster))
+                + ", and the chosen clusters at least "
+                + roundToTenths(lowestChosenScore);
+    }
+
+    private static double roundToTenths(double score) {
+        return Math.round(10 * score) / 10.0;
     }
 
     private String describeFit(int cluster) {

@@ -8,8 +8,6 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.WorkloadFit;
 
-import java.util.Locale;
-
 /**
  * Prefers clusters with free capacity. The score is the percentage of the scarcest resource that
  * stays free after placing the replicas.
@@ -59,12 +57,11 @@ public final class FreeCapacityScorer implements ClusterScorer {
     public String explain(SchedulingContext context, int cluster) {
         int pods = expectedPods(context, cluster);
         WorkloadFit.ScarcestResource scarcest = context.fit().scarcestAfter(cluster, pods);
-        return String.format(
-                Locale.ROOT,
-                "%.0f%% of its capacity for %s stays free with %s",
-                scarcest.percent(),
-                scarcest.resource(),
-                MessageText.count(pods, "pod"));
+        return Math.round(scarcest.percent())
+                + "% of its capacity for "
+                + scarcest.resource()
+                + " stays free with "
+                + MessageText.count(pods, "pod");
     }
 
     private static int expectedPods(SchedulingContext context, int cluster) {

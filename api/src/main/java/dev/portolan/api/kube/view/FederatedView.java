@@ -26,6 +26,8 @@ import java.util.random.RandomGenerator;
  * leaves all others to the store's handlers. See decision 0026. Thread-safe.
  */
 public final class FederatedView implements ResourceInterceptor, AutoCloseable {
+    private static final int HEAP_FRACTION = 6;
+
     private final ViewCaches caches;
     private final ViewReadHandler reads;
     private final MemberPodHandler pods;
@@ -51,7 +53,8 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
             RandomGenerator random) {
         var members = new MemberDirectory(store);
         var access = new ViewAccess(RbacAuthorizer.backedBy(store));
-        caches = new ViewCaches(store, members, ports.objects(), clock, random);
+        var memory = new ViewMemory(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+        caches = new ViewCaches(store, members, ports.objects(), memory, clock, random);
         var pager = new MemberPager(store, members, ports.objects(), access);
         reads = new ViewReadHandler(store, caches, pager, access, clock);
         pods =

@@ -30,8 +30,11 @@ final class MemberFeed {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
 
-    /** The time after its start during which requests wait for a feed's first list. */
-    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(5);
+    /** The time after its start during which requests wait for a feed's first page. */
+    private static final Duration FIRST_PAGE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The same for the rest of its first list. */
+    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(15);
 
     /**
      * Listed objects reach watchers in batches, because a watcher's queue is bounded by their
@@ -55,11 +58,12 @@ final class MemberFeed {
 
     private final Thread thread;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
-    private final long firstListDeadlineNanos = System.nanoTime() + FIRST_LIST_TIMEOUT.toNanos();
+    private final long startNanos = System.nanoTime();
 
     /** Empty while the cache has all objects of the member. */
     private volatile Optional<Problem> problem;
 
+    private volatile boolean wasListed;
     private volatile boolean stopped;
 
     MemberFeed(
@@ -91,9 +95,22 @@ final class MemberFeed {
 
     /** Waits until the first list has ended or failed, or is overdue. */
     void awaitFirstList() throws InterruptedException {
+        awaitUntil(FIRST_PAGE_TIMEOUT);
+        if (gap() == Gap.LISTING) {
+            awaitUntil(FIRST_LIST_TIMEOUT);
+        }
+    }
+
+    private void awaitUntil(Duration sinceStart) throws InterruptedException {
         var _ =
                 firstAttempt.await(
-                        firstListDeadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                        startNanos + sinceStart.toNanos() - System.nanoTime(),
+                        TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the gap that remains after a failure, which does not make a partial list whole. */
+    private Gap gap() {
+        return problem.map(Problem::gap).orElse(Gap.NO_ANSWER);
     }
 
     /** Returns the reason why the member's objects may be missing or out of date. */
@@ -129,10 +146,10 @@ final class MemberFeed {
         try {
             source.listAndWatch(member, scope.type(), scope.namespace(), pass);
         } catch (MemberException e) {
-            report(Gap.NO_ANSWER, "member " + e.getMessage());
+            report(gap(), "member " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.warn("event=view-feed-failed member={} type={}", member, scope.type(), e);
-            report(Gap.NO_ANSWER, "member " + member + " sent an invalid object");
+            report(gap(), "member " + member + " sent an invalid object");
         }
         firstAttempt.countDown();
         return pass.isListed;
@@ -148,7 +165,7 @@ final class MemberFeed {
 
         @Override
         public void onPage() {
-            if (problem.filter(found -> found.gap() == Gap.NO_ANSWER).isPresent()) {
+            if (!wasListed && gap() == Gap.NO_ANSWER) {
                 report(Gap.LISTING, "member " + member + " is still being listed");
             }
         }
@@ -178,6 +195,7 @@ final class MemberFeed {
             cache.retain(member, listed);
             listed.clear();
             isListed = true;
+            wasListed = true;
             if (!isTruncated) {
                 problem = Optional.empty();
             }

@@ -2,11 +2,13 @@ package dev.portolan.api.kube.view;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Strings;
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.subtle.AesGcmJce;
 import com.google.crypto.tink.subtle.Random;
 
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.query.ListSelector;
@@ -37,6 +39,9 @@ import java.util.OptionalLong;
 final class MemberPager {
     /** The revision of such a list. No cache has it, so a watch from it gets 410. */
     static final Revision REVISION = ViewCache.FIRST_REVISION.next();
+
+    /** Cursors are padded, so that their length tells nothing about a name. */
+    private static final int CURSOR_CHARS = 640;
 
     private final ResourceStore store;
     private final MemberDirectory members;
@@ -75,7 +80,7 @@ final class MemberPager {
     /**
      * Returns one page, which may be empty although more follow.
      *
-     * @throws MemberException if a member fails after its first page
+     * @throws ApiException 503 if a member refuses, or fails after its first page
      */
     Result page(ResourceRequest request, Optional<ContinueToken> after, int limit)
             throws InterruptedException {
@@ -132,6 +137,11 @@ final class MemberPager {
             warnings.add(ViewErrors.missing(ViewErrors.notReady(member), type));
             return Part.NONE;
         }
+        String labels =
+                request.request()
+                        .parameter("labelSelector")
+                        .filter(terms -> !terms.contains(QualifiedNames.CLUSTER_LABEL))
+                        .orElse("");
         boolean seesAll = access.systemPermission(request.caller()).allows(member);
         try {
             MemberObjectSource.Page page =
@@ -140,13 +150,15 @@ final class MemberPager {
                             new MemberObjectSource.PageRequest(
                                     type,
                                     request.namespace(),
+                                    labels,
                                     cursor.after(),
                                     limit == 0 ? Integer.MAX_VALUE : limit,
                                     !seesAll));
             return new Part(visiblePart(page.items(), request), page.next());
         } catch (MemberException e) {
-            if (!isFirst) {
-                throw e;
+            if (!isFirst || e.reason() != MemberException.Reason.UNREACHABLE) {
+                throw ViewErrors.unavailable(
+                        "the list is incomplete; start it again: member " + e.getMessage());
             }
             warnings.add(ViewErrors.missing("member " + e.getMessage(), type));
             return Part.NONE;
@@ -191,7 +203,11 @@ final class MemberPager {
         try {
             byte[] sealed =
                     cipher.encrypt(
-                            (cursor.member() + "/" + cursor.after()).getBytes(UTF_8),
+                            Strings.padEnd(
+                                            cursor.member() + "/" + cursor.after(),
+                                            CURSOR_CHARS,
+                                            ' ')
+                                    .getBytes(UTF_8),
                             request.request().path().getBytes(UTF_8));
             return new ContinueToken(
                     REVISION, Namespace.NONE, Base64.getUrlEncoder().encodeToString(sealed));
@@ -206,7 +222,7 @@ final class MemberPager {
                     cipher.decrypt(
                             Base64.getUrlDecoder().decode(token.name()),
                             request.request().path().getBytes(UTF_8));
-            String[] parts = new String(plain, UTF_8).split("/", 2);
+            String[] parts = new String(plain, UTF_8).strip().split("/", 2);
             return new Cursor(parts[0], parts[1]);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new StoreException(

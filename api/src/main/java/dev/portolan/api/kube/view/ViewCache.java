@@ -79,6 +79,7 @@ final class ViewCache {
     private Revision templatesAsOf = Revision.ZERO;
     private long objectBytes;
     private long historyBytes;
+    private boolean starved;
     private boolean closed;
 
     ViewCache(Namespace namespace, Revision start, ViewMemory memory) {
@@ -112,6 +113,7 @@ final class ViewCache {
                 merge(key);
             } else {
                 allFit = false;
+                starved |= !memory.exceedsShare(namespace, growth);
             }
         }
         publish();
@@ -287,6 +289,15 @@ final class ViewCache {
 
     synchronized boolean isWatched() {
         return !watchers.isEmpty();
+    }
+
+    /** Returns true if the caches of other namespaces have left no memory for an object. */
+    synchronized boolean isStarved() {
+        return starved;
+    }
+
+    synchronized long objectBytes() {
+        return objectBytes;
     }
 
     synchronized boolean isClosed() {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,9 @@ final class ViewCaches implements AutoCloseable {
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
     static final int MAX_CACHES = 512;
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
-    private static final int HEAP_FRACTION = 6;
+
+    /** A cache gives way to one that lacks memory if it is this many times as large. */
+    private static final int EVICTION_RATIO = 8;
 
     /** Each millisecond has this many bits of start revisions. */
     private static final int START_BITS = 20;
@@ -94,9 +97,6 @@ final class ViewCaches implements AutoCloseable {
         Optional<ResourceStore.Subscription> templates = Optional.empty();
         Instant lastUsed = Instant.MIN;
 
-        /** The requests that have opened the cache, and have not abandoned it. */
-        long uses;
-
         Running(ViewCache cache, String user) {
             this.user = user;
             this.cache = cache;
@@ -108,8 +108,7 @@ final class ViewCaches implements AutoCloseable {
     private final MemberObjectSource source;
     private final InstantSource clock;
     private final RandomGenerator random;
-    private final ViewMemory memory =
-            new ViewMemory(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+    private final ViewMemory memory;
 
     // guarded by this, as is the state of each Running
     private final Map<Scope, Running> running = new HashMap<>();
@@ -120,11 +119,13 @@ final class ViewCaches implements AutoCloseable {
             ResourceStore store,
             MemberDirectory members,
             MemberObjectSource source,
+            ViewMemory memory,
             InstantSource clock,
             RandomGenerator random) {
         this.store = store;
         this.members = members;
         this.source = source;
+        this.memory = memory;
         this.clock = clock;
         this.random = random;
     }
@@ -169,14 +170,6 @@ final class ViewCaches implements AutoCloseable {
         return new Opened(cache, warnings, incomplete);
     }
 
-    /** Stops a cache that a request has opened in vain, unless another has used it. */
-    synchronized void abandon(Scope scope, ViewCache cache) {
-        Running entry = running.get(scope);
-        if (entry != null && entry.cache == cache && --entry.uses == 0) {
-            stop(scope);
-        }
-    }
-
     private Running use(Scope scope, String user) {
         if (closed) {
             throw ViewErrors.unavailable("the server is shutting down");
@@ -189,7 +182,7 @@ final class ViewCaches implements AutoCloseable {
             running.put(scope, entry);
         }
         entry.lastUsed = clock.instant();
-        entry.uses++;
+
         if (!isSweeping) {
             isSweeping = true;
             Thread.ofVirtual().name("view-sweeper").start(this::sweepWhileUsed);
@@ -288,8 +281,25 @@ final class ViewCaches implements AutoCloseable {
                         reconcileFeeds(scope, entry, names);
                     }
                 });
+        relieveStarved();
         isSweeping = !running.isEmpty();
         return isSweeping;
+    }
+
+    /** Ends the largest cache if it keeps memory from a small one, which then starts anew. */
+    private void relieveStarved() {
+        Comparator<Map.Entry<Scope, Running>> bySize =
+                Comparator.comparingLong(entry -> entry.getValue().cache.objectBytes());
+        running.entrySet().stream()
+                .filter(entry -> entry.getValue().cache.isStarved())
+                .min(bySize)
+                .ifPresent(starved -> {
+                    var largest = Collections.max(running.entrySet(), bySize);
+                    if (largest.getValue().cache.objectBytes()
+                            > EVICTION_RATIO * starved.getValue().cache.objectBytes()) {
+                        List.of(largest.getKey(), starved.getKey()).forEach(this::stop);
+                    }
+                });
     }
 
     private void stop(Scope scope) {

@@ -26,13 +26,17 @@ final class ViewMemory {
     /** Charges a change in size and returns true, if it fits. Shrinking always fits. */
     synchronized boolean tryGrow(Namespace namespace, long bytes) {
         long after = bytesByNamespace.getOrDefault(namespace, 0L) + bytes;
-        long share = maxBytes / (namespace.isNone() ? ALL_NAMESPACES_FRACTION : NAMESPACE_FRACTION);
-        if (bytes > 0 && (after > share || usedBytes + bytes > maxBytes)) {
+        if (bytes > 0 && (exceedsShare(namespace, bytes) || usedBytes + bytes > maxBytes)) {
             return false;
         }
         usedBytes += bytes;
         bytesByNamespace.compute(namespace, (_, _) -> after == 0 ? null : after);
         return true;
+    }
+
+    synchronized boolean exceedsShare(Namespace namespace, long growthBytes) {
+        long share = maxBytes / (namespace.isNone() ? ALL_NAMESPACES_FRACTION : NAMESPACE_FRACTION);
+        return bytesByNamespace.getOrDefault(namespace, 0L) + growthBytes > share;
     }
 
     void release(Namespace namespace, long bytes) {

@@ -137,12 +137,10 @@ final class ViewReadHandler {
             if (limit > 0
                     && selectedKey(request).isEmpty()
                     && view.gapIn(selector(request)).isPresent()) {
-                caches.abandon(
-                        new ViewCaches.Scope(request.kind().type(), request.namespace()),
-                        view.cache());
+
                 return pageThroughMembers(request, after, limit);
             }
-            requireWhole(request, view, visible);
+            requireWhole(request, view);
         }
         Supplier<ResourceList> scan =
                 () ->
@@ -161,10 +159,9 @@ final class ViewReadHandler {
         return renderer(request).renderList(result.page(), result.warnings());
     }
 
-    /** A request for one name is whole once the cache has that object. */
-    private static void requireWhole(
-            ResourceRequest request, ViewCaches.Opened view, Predicate<ViewEntry> visible) {
-        if (selectedKey(request).flatMap(key -> resolve(view.cache(), key, visible)).isEmpty()) {
+    /** A request for one name is answered like a get, with the warnings. */
+    private static void requireWhole(ResourceRequest request, ViewCaches.Opened view) {
+        if (selectedKey(request).isEmpty()) {
             view.requireWhole(selector(request));
         }
     }
@@ -177,7 +174,7 @@ final class ViewReadHandler {
             return watches.watch(kind, request.namespace(), request.request());
         }
         ViewCaches.Opened view = caches.open(kind.type(), request.namespace(), request.caller());
-        requireWhole(request, view, visible);
+        requireWhole(request, view);
         ViewCache cache = view.cache();
         ViewCache.Lens lens = lens(request, cache, visible);
         return watches.watch(

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
@@ -19,9 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
 
 /** Tests names, paging, watches and the merge with templates. */
 @Timeout(60)
@@ -134,6 +138,36 @@ class FederatedViewIT {
     }
 
     @Test
+    void theLargestCacheGivesWayToOneThatItHasStarved() throws InterruptedException {
+        List<Namespace> namespaces =
+                IntStream.range(0, 12).mapToObj(i -> Namespace.of("team-" + i)).toList();
+        for (Namespace namespace : namespaces) {
+            IntStream.range(0, 30)
+                    .forEach(i -> members.putPod("alpha", namespace.name(), "web-" + i, "", ""));
+        }
+        members.putPod("alpha", "default", "the-only-pod", "", "");
+        try (var caches =
+                new ViewCaches(
+                        view.store,
+                        new MemberDirectory(view.store),
+                        members,
+                        new ViewMemory(100_000),
+                        InstantSource.system(),
+                        new Random(1))) {
+            for (Namespace namespace : namespaces) {
+                assertThat(caches.open(ResourceType.PODS, namespace, ANN).incomplete())
+                        .isNotEmpty();
+            }
+
+            await().until(() ->
+                    caches.open(ResourceType.PODS, Namespace.of("default"), ANN)
+                            .incomplete()
+                            .isEmpty());
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aListThatTheCacheCannotServeIsWholeOrFails() {
         var beta = new ClusterName("beta");
         members.large.add(beta);
