@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -47,6 +48,35 @@ final class IndirectLossStoriesTest {
         federation = new VirtualFederation(1, directory);
         alpha = federation.member("alpha");
         apply("{apiVersion: v1, kind: Namespace, metadata: {name: apps}}");
+    }
+
+    @Test
+    void aDefinitionThatIsKeptHoldsUpNoEditOfANewLeader() {
+        startDatabase();
+        federation.play(new Act.Apply("web"), WATCH);
+        alpha.podListTime = Duration.ofHours(1);
+
+        federation.play(new Act.ChangeLeader(1), WATCH, Act.setImage("web", "busybox:2"), WATCH);
+
+        assertThat(alpha.get(Manifests.workload("web")).orElseThrow().content().toJson())
+                .contains("busybox:2");
+    }
+
+    @Test
+    void aNewLeaderStartsNoDeploymentAheadOfItsNetworkPolicy() {
+        place("networking.k8s.io/v1", "NetworkPolicy", "alpha");
+        alpha.podListTime = Duration.ofSeconds(90);
+        federation.play(new Act.ChangeLeader(1), WATCH);
+
+        apply(
+                "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace:"
+                    + " apps, name: deny}, spec: {podSelector: {}}}");
+        federation.play(new Act.Apply("web"), WATCH);
+        assertThat(alpha.get(Manifests.workload("web"))).isEmpty();
+
+        federation.play(new Act.Wait(60));
+        assertThat(alpha.list(ResourceType.NETWORK_POLICIES)).isNotEmpty();
+        assertThat(alpha.get(Manifests.workload("web"))).isPresent();
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.portolan.members.UpdateLimits;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.propagation.pause.CopyTemplate;
 
@@ -77,6 +78,34 @@ final class UpdateStoriesTest {
                 new Act.Wait(420));
 
         assertThat(LossChecks.runningPods(federation.members.subList(1, 3), "web")).isEqualTo(3);
+    }
+
+    @Test
+    void membersWhosePodsAreUnknownShareOneAllowance() {
+        federation.play(new Act.Edit(WEB, "/spec/strategy/rollingUpdate/maxUnavailable", "4"));
+        for (VirtualMember member : federation.members) {
+            member.put(
+                    new ResourceKey(ResourceType.AUTOSCALERS, WEB.namespace(), "local"),
+                    root ->
+                            root.withObject("/spec/scaleTargetRef")
+                                    .put("apiVersion", "apps/v1")
+                                    .put("kind", "Deployment")
+                                    .put("name", "web"));
+            federation.play(new Act.Wait(5));
+            member.put(
+                    WEB,
+                    root ->
+                            root.setAll(
+                                    copy(WEB, member)
+                                            .edit(live ->
+                                                    live.withObject("/spec").put("replicas", 6))
+                                            .mutableCopy()));
+        }
+        federation.play(new Act.Wait(30));
+        assertThat(LossChecks.runningPods(federation.members, "web")).isEqualTo(18);
+        electBeforeThePodsAreListed();
+
+        assertThat(fewestRunning("web", BREAK)).isGreaterThanOrEqualTo(14);
     }
 
     private void electBeforeThePodsAreListed() {

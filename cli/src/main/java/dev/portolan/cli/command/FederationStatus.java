@@ -196,7 +196,7 @@ record FederationStatus(
                         .orElse("-");
         return new MemberRow(
                 member.name().value(),
-                state(member, MemberCluster.READY)
+                state(member, member.isListing() ? MemberCluster.LISTED : MemberCluster.READY)
                         + (member.isDrained() ? ",Drained" : "")
                         + (member.status().alerts().stream()
                                         .allMatch(alert ->

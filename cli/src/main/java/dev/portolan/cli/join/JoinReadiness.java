@@ -87,8 +87,7 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
         MemberCluster member = member();
         if (!member.isReady()) {
             return Optional.of(
-                    member.condition(MemberCluster.READY)
-                            .or(() -> member.condition(MemberCluster.LISTED))
+                    member.readiness()
                             .map(Condition::message)
                             .orElse("the control cluster is connecting"));
         }

@@ -31,18 +31,19 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
     List<DoctorFinding> findings() {
         if (!member.isReady()) {
             String message =
-                    member.condition(MemberCluster.READY)
-                            .or(() -> member.condition(MemberCluster.LISTED))
+                    member.readiness()
                             .map(Condition::message)
                             .orElse("the control cluster has not reached the member yet");
             return List.of(
                     DoctorFinding.failed(
                             "connection",
                             message,
-                            "restore the connection or the credentials, or remove the member with"
-                                    + " `portolan unjoin "
-                                    + member.name()
-                                    + "`"));
+                            member.isListing()
+                                    ? "wait; a large cluster takes a minute or more"
+                                    : "restore the connection or the credentials, or remove the"
+                                          + " member with `portolan unjoin "
+                                            + member.name()
+                                            + "`"));
         }
         List<DoctorFinding> findings =
                 new ArrayList<>(

@@ -54,7 +54,8 @@ public record MemberUnjoin(
         }
 
         Optional<ClusterClient> stored =
-                member.filter(found -> admin.isEmpty() && found.isReady()).flatMap(registry::open);
+                member.filter(found -> admin.isEmpty() && (found.isReady() || found.isListing()))
+                        .flatMap(registry::open);
         try {
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verifyIdentity(client, member));

@@ -16,11 +16,13 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -30,6 +32,11 @@ public final class ResourceWatch<V> {
 
     /** Objects in a list page, as in client-go. */
     private static final long PAGE_SIZE = 500;
+
+    /**
+     * A first list that fails this often without an API error is logged, since no status shows it.
+     */
+    private static final int FAILURES_BEFORE_WARNING = 5;
 
     /**
      * The objects to watch.
@@ -70,7 +77,7 @@ public final class ResourceWatch<V> {
     private final InformerStore<V> store;
     private final AtomicBoolean stopping = new AtomicBoolean();
 
-    private volatile boolean failedOnce;
+    private final AtomicLong failures = new AtomicLong();
     private volatile boolean denied;
     private volatile Optional<ProbeFailure> listFailure = Optional.empty();
 
@@ -202,7 +209,7 @@ public final class ResourceWatch<V> {
 
     /** Returns true if a list or watch has failed at any time. */
     boolean hasFailed() {
-        return failedOnce || hasOverflowed();
+        return failures.get() > 0 || hasOverflowed();
     }
 
     /** Returns true if the last API error was HTTP 403 or 404. */
@@ -211,12 +218,16 @@ public final class ResourceWatch<V> {
     }
 
     private void onFailure(Throwable failure) {
-        failedOnce = true;
-        LOG.debug(
-                "event=watch-failed member={} type={} reason=\"{}\"",
-                connection.member(),
-                type,
-                failure.getMessage());
+        boolean keepsFailing =
+                failures.incrementAndGet() == FAILURES_BEFORE_WARNING
+                        && !informer.hasSynced()
+                        && listFailure.isEmpty();
+        LOG.atLevel(keepsFailing ? Level.WARN : Level.DEBUG)
+                .log(
+                        "event=watch-failed member={} type={} reason=\"{}\"",
+                        connection.member(),
+                        type,
+                        failure.getMessage());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof KubernetesClientException apiError
                     && apiError.getStatus() != null) {

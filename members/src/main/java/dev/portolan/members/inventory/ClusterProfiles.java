@@ -102,7 +102,7 @@ public final class ClusterProfiles {
     /** The message of Ready is left out: it quotes the member, and profiles have more readers. */
     private static Condition healthy(MemberCluster member, Instant joinedAt) {
         String type = "ControlPlaneHealthy";
-        Condition ready = member.condition(MemberCluster.READY).orElse(null);
+        Condition ready = member.readiness().orElse(null);
         if (ready == null) {
             return new Condition(
                     type, "Unknown", "NotProbed", "the member has not been probed yet", joinedAt);

@@ -246,6 +246,16 @@ public record MemberCluster(
         return isReady() || condition(SERVING).isPresent();
     }
 
+    /** Returns true for a new member that answers, but whose objects are not known yet. */
+    public boolean isListing() {
+        return condition(LISTED).isPresent();
+    }
+
+    /** Returns the condition Ready or, while a new member lacks that, the condition Listed. */
+    public Optional<Condition> readiness() {
+        return condition(READY).or(() -> condition(LISTED));
+    }
+
     /** Returns the time since which the member has been fit for traffic; empty if it is not. */
     public Optional<Instant> servingSince() {
         return condition(SERVING)

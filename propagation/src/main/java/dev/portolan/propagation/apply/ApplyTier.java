@@ -31,7 +31,7 @@ public enum ApplyTier {
         if (type.equals(ResourceType.VOLUME_CLAIMS)) {
             return CLAIMS;
         }
-        if (type.equals(ResourceType.SERVICES)) {
+        if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.NETWORK_POLICIES)) {
             return SERVICES;
         }
         if (type.group().isEmpty() || type.group().startsWith("rbac.")) {

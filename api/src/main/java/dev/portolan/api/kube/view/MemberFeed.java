@@ -29,6 +29,7 @@ final class MemberFeed {
     private static final Logger LOG = LoggerFactory.getLogger(MemberFeed.class);
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
+    private static final int MAX_FIRST_ATTEMPTS = 3;
 
     /** The time after its start during which requests wait for a feed's first page. */
     private static final Duration FIRST_PAGE_TIMEOUT = Duration.ofSeconds(5);
@@ -63,7 +64,13 @@ final class MemberFeed {
     /** Empty while the cache has all objects of the member. */
     private volatile Optional<Problem> problem;
 
-    private volatile boolean wasListed;
+    /**
+     * The attempts at a first list that may still make requests fail. A member whose list keeps
+     * breaking then counts as down, so that it cannot block every namespace. Owned by the feed's
+     * thread.
+     */
+    private int firstAttemptsLeft = MAX_FIRST_ATTEMPTS;
+
     private volatile boolean stopped;
 
     MemberFeed(
@@ -108,7 +115,11 @@ final class MemberFeed {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the gap that remains after a failure, which does not make a partial list whole. */
+    private void onFailure(String message) {
+        firstAttemptsLeft = Math.max(0, firstAttemptsLeft - 1);
+        report(gap() == Gap.LISTING && firstAttemptsLeft == 0 ? Gap.NO_ANSWER : gap(), message);
+    }
+
     private Gap gap() {
         return problem.map(Problem::gap).orElse(Gap.NO_ANSWER);
     }
@@ -146,10 +157,10 @@ final class MemberFeed {
         try {
             source.listAndWatch(member, scope.type(), scope.namespace(), pass);
         } catch (MemberException e) {
-            report(gap(), "member " + e.getMessage());
+            onFailure("member " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.warn("event=view-feed-failed member={} type={}", member, scope.type(), e);
-            report(gap(), "member " + member + " sent an invalid object");
+            onFailure("member " + member + " sent an invalid object");
         }
         firstAttempt.countDown();
         return pass.isListed;
@@ -165,7 +176,7 @@ final class MemberFeed {
 
         @Override
         public void onPage() {
-            if (!wasListed && gap() == Gap.NO_ANSWER) {
+            if (firstAttemptsLeft > 0 && gap() == Gap.NO_ANSWER) {
                 report(Gap.LISTING, "member " + member + " is still being listed");
             }
         }
@@ -195,7 +206,7 @@ final class MemberFeed {
             cache.retain(member, listed);
             listed.clear();
             isListed = true;
-            wasListed = true;
+            firstAttemptsLeft = 0;
             if (!isTruncated) {
                 problem = Optional.empty();
             }

@@ -36,7 +36,7 @@ final class KubeFedClusterStatus {
         var next = new KubeFedClusterStatus(cluster, now);
         boolean isReady = member.filter(MemberCluster::isReady).isPresent();
         String message =
-                member.flatMap(found -> found.condition(MemberCluster.READY))
+                member.flatMap(MemberCluster::readiness)
                         .map(Condition::message)
                         .orElse("the member has not been probed yet");
         next.add("Ready", isReady, isReady ? "ClusterReady" : "ClusterNotReady", message);
