@@ -86,7 +86,7 @@ record PodRefusalStatus(
                                     PodRefusal.GRACE_PERIOD))
                     .or(() -> report.flatMap(found -> ofUnschedulable(found, stored)))
                     .or(() ->
-                            stored.map(this::untilTheUpdateEnds)
+                            stored.map(past -> untilTheUpdateEnds(past, report))
                                     .filter(past -> !isOutrun(past, report))
                                     .flatMap(this::remember));
         } catch (OverrideFailure | DocumentException _) {
@@ -143,12 +143,14 @@ record PodRefusalStatus(
         if (accepted < report.desired()) {
             return Optional.of(accepted);
         }
-        // An update that may stop no pod needs one replica to make way.
+        // An update that may stop no pod needs one replica to make way, unless one is about to
+        // stop.
         boolean isStuck =
                 desired.updatesAsAWhole()
                         && !desired.hasSingleWriter()
                         && report.desired() > 0
                         && report.ready() == pods.others()
+                        && pods.others() == report.desired()
                         && RollingUpdate.needsSpareRoom(type, desired.template().content());
         return Optional.of(report.desired() - 1).filter(_ -> isStuck);
     }
@@ -227,13 +229,15 @@ record PodRefusalStatus(
 
     /**
      * The extra pod of an update still looks stuck for a moment after a replica has made way. Once
-     * it starts, a full member keeps its share, but needs that room for the next extra pod.
+     * it starts, a full member keeps its share, but needs that room for the next extra pod. Room
+     * that the pod has yet to take is no spare room.
      */
-    private PodRefusal untilTheUpdateEnds(PodRefusal past) {
+    private PodRefusal untilTheUpdateEnds(PodRefusal past, Optional<WorkloadReport> report) {
         return past.retryAt().isEmpty()
                         && share == past.accepted() + 1
                         && updateNeedsTheRoom()
-                        && pod().nodesWithRoom(nodes()) == 0
+                        && (pod().nodesWithRoom(nodes()) == 0
+                                || report.flatMap(WorkloadReport::unschedulable).isPresent())
                 ? past.with().accepted(share).movesAt(now).nodes(0).build()
                 : past;
     }

@@ -185,6 +185,39 @@ final class PodRefusalStatusTest {
         assertThat(stored).isEmpty();
     }
 
+    /** The old pod has gone, the extra pod has no node yet, and the copy's status lags behind. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theRoomThatAReplicaHasMadeDoesNotCallItBack(int podsAtTheScaleDown) {
+        member = aCluster("fra").withNodes(1, 1, 8);
+        step(pending(2, false), 2, 0);
+        step(scaledDown(podsAtTheScaleDown, podsAtTheScaleDown), 1, 16);
+
+        member = aCluster("fra").withNodes(1, 2, 8);
+        step(scaledDown(1, 2), 1, 16);
+
+        assertThat(stored).map(PodRefusal::accepted).contains(1);
+    }
+
+    @Test
+    void noSecondReplicaMakesWayBeforeTheFirstHasStopped() {
+        member = aCluster("fra").withNodes(1, 1, 8);
+        step(pending(2, false), 2, 0);
+        step(scaledDown(2, 2), 1, 16);
+
+        assertThat(stored).map(PodRefusal::accepted).contains(1);
+    }
+
+    private MemberView scaledDown(int pods, int readyByStatus) {
+        MemberView view = pending(pods, false);
+        Document updating = template.edit(root -> root.withObject("/status").put("replicas", 2));
+        return view.withWorkloads(
+                        Map.of(
+                                WEB,
+                                view.workloads().get(WEB).withDesired(1).withReady(readyByStatus)))
+                .withManagedObjects(Map.of(WEB, updating));
+    }
+
     @Test
     void aSurgePodThatGetsANewNodeLeavesNoRefusal() {
         step(pending(2, false), 2, 0);
