@@ -70,7 +70,7 @@ final class IndirectLossStoriesTest {
 
         apply(
                 "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace:"
-                    + " apps, name: deny}, spec: {podSelector: {}}}");
+                        + " apps, name: deny}, spec: {podSelector: {}}}");
         federation.play(new Act.Apply("web"), WATCH);
         assertThat(alpha.get(Manifests.workload("web"))).isEmpty();
 

@@ -41,7 +41,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                             member.isListing()
                                     ? "wait; a large cluster takes a minute or more"
                                     : "restore the connection or the credentials, or remove the"
-                                          + " member with `portolan unjoin "
+                                            + " member with `portolan unjoin "
                                             + member.name()
                                             + "`"));
         }
