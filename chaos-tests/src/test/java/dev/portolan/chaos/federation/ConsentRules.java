@@ -12,7 +12,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
+import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ final class ConsentRules {
                     "persistentVolumeClaimRetentionPolicy");
 
     private final UserIntent intent;
+    private final Map<ResourceKey, Duration> suspensions = new HashMap<>();
 
     ConsentRules(UserIntent intent) {
         this.intent = intent;
@@ -77,6 +80,9 @@ final class ConsentRules {
             return;
         }
         intent.allow(key.name(), Consent.UNDO);
+        if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
+            followSuspension(key, after);
+        }
         if (fields.contains("volumeGateImage") && isKnown) {
             intent.allowRollout(Manifests.PROTECTED.name());
         }
@@ -96,6 +102,24 @@ final class ConsentRules {
             editProtection(fields, isKnown);
         } else {
             change(key, after);
+        }
+    }
+
+    /** A suspension holds deletions back, so they take effect when it ends. */
+    private void followSuspension(ResourceKey member, Document after) {
+        if (after.at("spec", "suspend").asBoolean()) {
+            suspensions.putIfAbsent(member, intent.calmTime());
+            return;
+        }
+        Duration since = suspensions.remove(member);
+        for (String application : Manifests.APPLICATIONS) {
+            if (since != null
+                    && intent.askedSince(
+                            since,
+                            Manifests.workload(application),
+                            UserIntent.Version::isDeleted)) {
+                intent.allow(application, Consent.STOP);
+            }
         }
     }
 

@@ -230,6 +230,18 @@ final class ScriptedStoriesTest {
         assertThat(alpha.list(ResourceType.PODS)).hasSize(2).isEqualTo(pods);
     }
 
+    @Test
+    void aDeletionWaitsForTheEndOfAMembersSuspension() {
+        play(
+                new Apply("web"),
+                new Act.Edit(
+                        ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "beta"),
+                        "/spec/suspend",
+                        "true"),
+                new Delete(ResourceKey.of(ResourceType.NAMESPACES, "apps")),
+                new Act.Wait(130));
+    }
+
     private void play(Act... acts) {
         assertThat(Story.of(1, directory, List.of(acts)).violation()).isEmpty();
     }
