@@ -21,7 +21,9 @@ import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.object.ObjectFields;
@@ -75,6 +77,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     ResourceType.CLUSTER_PROFILES,
                     ResourceType.SERVICE_IMPORTS);
 
+    /** The nodes from which the list of a member's pods takes seconds. */
+    private static final int LARGE_MEMBER_NODES = 100;
+
     private final MemberConnection connection;
     private final MemberStatusCache statusCache;
     private final FederationUid federation;
@@ -84,6 +89,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Keeps stale pod readiness from counting for a while after an outage. */
     private final ReadinessProbation probation;
 
+    private final boolean isLarge;
     private final InstantSource clock;
     private final Runnable onChange;
     private final Consumer<ResourceKey> onPortObject;
@@ -113,6 +119,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
      */
     public MemberObserver(
             MemberConnection connection,
+            Optional<MemberCluster> stored,
             MemberStatusCache statusCache,
             FederationUid federation,
             MembersOptions options,
@@ -127,6 +134,12 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         this.federation = federation;
         this.warnings = warnings;
         this.clock = clock;
+        this.isLarge =
+                stored.stream()
+                                .flatMap(member -> member.status().nodeShapes().stream())
+                                .mapToLong(NodeShape::count)
+                                .sum()
+                        >= LARGE_MEMBER_NODES;
         this.probation = new ReadinessProbation(options.probationPeriod());
         this.watches = new MemberWatches(connection, statusCache.cacheUsage());
     }
@@ -177,9 +190,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     SyncRequirement.SEPARATE,
                     () -> announce(type));
         }
-        // Edits wait for the other lists, which that of the pods would slow. So a new leader starts
-        // it last.
-        if (statusCache.view(connection.member()).observed()) {
+        // Edits wait for the other lists, which a long one of pods would slow. So a new leader
+        // starts that last.
+        if (!isLarge || statusCache.view(connection.member()).observed()) {
             watchPods();
         }
         boolean isNew = !connected;

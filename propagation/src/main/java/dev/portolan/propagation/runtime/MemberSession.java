@@ -40,9 +40,15 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
         HealthEvents.Recorder events =
                 (severity, reason, message) ->
                         leader.recordOnMember(member, severity, reason, message);
+        Supplier<Optional<MemberCluster>> stored =
+                () ->
+                        leader.store()
+                                .localContent(MemberCluster.key(member))
+                                .map(MemberCluster::read);
         var observer =
                 new MemberObserver(
                         connection,
+                        stored.get(),
                         leader.views(),
                         leader.federation(),
                         leader.options(),
@@ -51,11 +57,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                                 events.record(EventSink.Severity.Warning, reason, message),
                         observe,
                         portObjects);
-        Supplier<Optional<MemberCluster>> stored =
-                () ->
-                        leader.store()
-                                .localContent(MemberCluster.key(member))
-                                .map(MemberCluster::read);
+
         return new MemberSession(
                 connection,
                 observer,
