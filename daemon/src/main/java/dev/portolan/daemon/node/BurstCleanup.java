@@ -15,29 +15,43 @@ final class BurstCleanup {
     static final Duration STEP = Duration.ofMillis(500);
 
     private static final long MIN_GROWTH_BYTES = 64L << 20;
-    private static final long MIN_GAIN_BYTES = 4L << 20;
 
-    /** The two collections around the marking free nothing, so only a third shows the end. */
-    private static final int MAX_IDLE_STEPS = 3;
+    /** The cleanup ends with a marking before which less than this part of the heap was freed. */
+    private static final int MIN_GAIN_FRACTION = 32;
 
     /** The used heap after the last cleanup, or the least since. */
     private long cleanBytes = MIN_GROWTH_BYTES;
 
-    private long lastBytes;
-    private int stepsLeft;
+    private long markedBytes;
+    private boolean awaitsMarking;
+    private Optional<Duration> interval = Optional.empty();
 
-    /** Returns the interval that applies after a young collection; empty for the usual one. */
-    synchronized Optional<Duration> intervalAfter(boolean isPeriodic, long usedBytes) {
-        boolean hasGained = usedBytes < lastBytes - MIN_GAIN_BYTES;
-        lastBytes = usedBytes;
-        if (!isPeriodic) {
-            cleanBytes = Math.min(cleanBytes, usedBytes);
-            boolean isBurst = usedBytes > cleanBytes + Math.max(MIN_GROWTH_BYTES, cleanBytes / 2);
-            stepsLeft = isBurst ? MAX_IDLE_STEPS : 0;
-        } else if (stepsLeft > 0) {
+    /** Returns the interval that applies now; empty for the usual one. */
+    synchronized Optional<Duration> interval() {
+        return interval;
+    }
+
+    synchronized void onYoungCollection(boolean isPeriodic, long usedBytes) {
+        awaitsMarking = isPeriodic && interval.isPresent();
+        if (awaitsMarking) {
             cleanBytes = usedBytes;
-            stepsLeft = hasGained ? MAX_IDLE_STEPS : stepsLeft - 1;
+            interval = Optional.of(STEP);
+        } else if (!isPeriodic) {
+            cleanBytes = Math.min(cleanBytes, usedBytes);
+            markedBytes = Long.MAX_VALUE;
+            boolean isBurst = usedBytes > cleanBytes + Math.max(MIN_GROWTH_BYTES, cleanBytes / 2);
+            interval = isBurst ? Optional.of(QUIET) : Optional.empty();
         }
-        return stepsLeft == 0 ? Optional.empty() : Optional.of(isPeriodic ? STEP : QUIET);
+    }
+
+    /** Follows a pause of the marking. A cleanup that ended elsewhere would leave one pending. */
+    synchronized void onMarking() {
+        if (awaitsMarking) {
+            awaitsMarking = false;
+            if (markedBytes - cleanBytes < cleanBytes / MIN_GAIN_FRACTION) {
+                interval = Optional.empty();
+            }
+            markedBytes = cleanBytes;
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
@@ -22,6 +23,7 @@ import javax.management.openmbean.CompositeData;
 public final class IdleCollections {
     private static final String INTERVAL_OPTION = "G1PeriodicGCInterval";
     private static final String PERIODIC_CAUSE = "G1 Periodic Collection";
+    private static final String YOUNG_COLLECTOR = "G1 Young Generation";
     private static final int BACKOFF_FACTOR = 4;
     private static final int MAX_FACTOR = 16;
 
@@ -45,25 +47,29 @@ public final class IdleCollections {
         }
         var collections = new IdleCollections();
         var cleanup = new BurstCleanup();
+        var usualMillis = new AtomicLong(intervalMillis);
         NotificationListener listener =
                 (notification, _) -> {
-                    String cause =
+                    var collection =
                             GarbageCollectionNotificationInfo.from(
-                                            (CompositeData) notification.getUserData())
-                                    .getGcCause();
+                                    (CompositeData) notification.getUserData());
                     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-                    boolean isPeriodic = cause.equals(PERIODIC_CAUSE);
-                    int factor =
-                            collections.intervalFactorAfter(
-                                    isPeriodic, heap.getCommitted(), heap.getUsed());
+                    if (collection.getGcName().equals(YOUNG_COLLECTOR)) {
+                        boolean isPeriodic = collection.getGcCause().equals(PERIODIC_CAUSE);
+                        usualMillis.set(
+                                intervalMillis
+                                        * collections.intervalFactorAfter(
+                                                isPeriodic, heap.getCommitted(), heap.getUsed()));
+                        cleanup.onYoungCollection(isPeriodic, heap.getUsed());
+                    } else {
+                        cleanup.onMarking();
+                    }
                     long nextMillis =
-                            cleanup.intervalAfter(isPeriodic, heap.getUsed())
-                                    .map(Duration::toMillis)
-                                    .orElse(factor * intervalMillis);
+                            cleanup.interval().map(Duration::toMillis).orElseGet(usualMillis::get);
                     options.setVMOption(INTERVAL_OPTION, Long.toString(nextMillis));
                 };
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            if (collector.getName().equals("G1 Young Generation")
+            if (collector.getName().startsWith("G1 ")
                     && collector instanceof NotificationEmitter emitter) {
                 emitter.addNotificationListener(listener, null, null);
             }

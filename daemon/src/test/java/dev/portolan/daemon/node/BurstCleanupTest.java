@@ -14,14 +14,17 @@ final class BurstCleanupTest {
     void collectsAfterABurstUntilThatFreesNothing() {
         assertThat(after(false, 100)).isEmpty();
         assertThat(after(false, 600)).contains(BurstCleanup.QUIET);
-        for (int used : new int[] {600, 600, 400, 200, 200, 200}) {
+        for (int used : new int[] {600, 400, 202, 200}) {
             assertThat(after(true, used)).contains(BurstCleanup.STEP);
+            cleanup.onMarking(); // Remark
+            cleanup.onMarking(); // Cleanup
         }
-        assertThat(after(true, 200)).isEmpty();
+        assertThat(cleanup.interval()).isEmpty();
         assertThat(after(false, 290)).as("live data is no new burst").isEmpty();
     }
 
     private Optional<Duration> after(boolean isPeriodic, long usedMebibytes) {
-        return cleanup.intervalAfter(isPeriodic, usedMebibytes << 20);
+        cleanup.onYoungCollection(isPeriodic, usedMebibytes << 20);
+        return cleanup.interval();
     }
 }

@@ -230,6 +230,7 @@ class MemberProberIT {
                 var observer =
                         new MemberObserver(
                                 connection,
+                                Optional.empty(),
                                 statusCache,
                                 new FederationUid("f"),
                                 MembersOptions.DEMO,
