@@ -67,6 +67,7 @@ final class SchedulerInvariants {
                         plan.unplaced(),
                         plan.violations(),
                         plan.capacityLimited(),
+                        List.of(),
                         List.copyOf(plan.verdicts()),
                         plan.topVerdicts(),
                         plan.refusals(),

@@ -93,6 +93,7 @@ final class FakePlacementOperations implements PlacementOperations {
                 0,
                 0,
                 false,
+                List.of(),
                 List.of(CHOSEN, REJECTED),
                 List.of(CHOSEN),
                 Map.of("affinity", 1),

@@ -180,6 +180,7 @@ final class PlacementApiFixture implements AutoCloseable {
                 request.workload().replicas() - replicas,
                 0,
                 false,
+                List.of(),
                 verdicts,
                 verdicts,
                 Map.of(),

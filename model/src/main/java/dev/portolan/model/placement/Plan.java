@@ -26,6 +26,7 @@ import java.util.TreeMap;
  * @param capacityLimited whether more capacity could improve the plan even with all replicas
  *     placed: some remain on a cluster that they should leave, or a cluster that should also run
  *     them is full
+ * @param tightClusters the clusters that the workload may use, but that lack room for all of it
  * @param verdicts the scores or the rejecting filter of every cluster, sorted by name; may be
  *     computed lazily
  * @param topVerdicts the verdicts for the clusters with the most replicas and for the best unused
@@ -47,6 +48,7 @@ public record Plan(
         int unplaced,
         long violations,
         boolean capacityLimited,
+        List<ClusterName> tightClusters,
         List<PlacementVerdict> verdicts,
         List<PlacementVerdict> topVerdicts,
         Map<String, Integer> refusals,
@@ -61,6 +63,7 @@ public record Plan(
         ordinals = Map.copyOf(ordinals);
         reason = MessageText.abbreviate(reason);
         clusters = List.copyOf(clusters);
+        tightClusters = List.copyOf(tightClusters);
         verdicts = Collections.unmodifiableList(verdicts);
         topVerdicts = Collections.unmodifiableList(topVerdicts);
         refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));

@@ -363,6 +363,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         0,
                         0,
                         false,
+                        List.of(),
                         verdicts,
                         verdicts,
                         Map.of(),

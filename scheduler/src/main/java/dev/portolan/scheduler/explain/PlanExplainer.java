@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.explain;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
@@ -67,6 +68,7 @@ public final class PlanExplainer {
                 allocation.unplaced(),
                 violations,
                 isCapacityConstrained() || !requests.isEmpty(),
+                tightClusters(),
                 verdicts,
                 new LazyTopVerdicts(verdicts),
                 summary.refusals(),
@@ -205,6 +207,16 @@ public final class PlanExplainer {
     private boolean isCapacityRelevant(int cluster) {
         ClusterFilter refusedBy = ranking.filterResults().rejectedBy(cluster);
         return refusedBy == null || context.isAssignedTo(cluster) || refusedBy.reportsFit();
+    }
+
+    private List<ClusterName> tightClusters() {
+        List<ClusterName> tight = new ArrayList<>();
+        for (int c = 0; c < context.clusterCount(); c++) {
+            if (isCapacityRelevant(c) && context.fit().maxPods(c) < context.demands().replicas(c)) {
+                tight.add(context.member(c).name());
+            }
+        }
+        return tight;
     }
 
     /** Computes {@link Plan#capacityLimited}. */

@@ -257,7 +257,8 @@ public final class SchedulingLoop {
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING
-                || scope == WatchEventClassifier.Scope.CLUSTER_JOINED) {
+                || scope == WatchEventClassifier.Scope.CLUSTER_JOINED
+                || scope == WatchEventClassifier.Scope.CLUSTER_LOST) {
             selector.recheckPolicies();
         } else if (scope == WatchEventClassifier.Scope.NAMESPACE
                 && PlacementPolicy.isType(key.type())

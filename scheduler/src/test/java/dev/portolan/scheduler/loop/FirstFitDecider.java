@@ -55,6 +55,7 @@ public final class FirstFitDecider implements PlacementDecider {
                 false,
                 List.of(),
                 List.of(),
+                List.of(),
                 Map.of(),
                 target.map(name -> "goes to " + name).orElse("fits nowhere"),
                 "",

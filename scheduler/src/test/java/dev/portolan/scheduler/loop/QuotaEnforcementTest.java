@@ -66,6 +66,7 @@ final class QuotaEnforcementTest {
                     false,
                     List.of(),
                     List.of(),
+                    List.of(),
                     Map.of(),
                     reason,
                     "",

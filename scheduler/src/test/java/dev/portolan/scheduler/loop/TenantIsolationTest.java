@@ -276,6 +276,7 @@ final class TenantIsolationTest {
                                         false,
                                         List.of(),
                                         List.of(),
+                                        List.of(),
                                         Map.of(),
                                         "no room",
                                         "",

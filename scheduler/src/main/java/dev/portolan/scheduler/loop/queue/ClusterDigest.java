@@ -94,18 +94,20 @@ record ClusterDigest(
                 latencyMillis);
     }
 
+    /** Returns true if nothing has changed except the amounts of capacity. */
+    boolean differsOnlyInCapacityFrom(ClusterDigest previous) {
+        return withFreeTenths(previous.freeTenths).equals(previous)
+                && freeTenths.keySet().equals(previous.freeTenths.keySet());
+    }
+
     /**
-     * Returns true if nothing has changed except that free capacity has shrunk. Running replicas
-     * need no free capacity, so a burst of other work must not move them.
+     * Returns true if any amount has grown. Running replicas need no free capacity, so a burst of
+     * other work must not move them.
      */
-    boolean isSameOrFullerThan(ClusterDigest previous) {
-        var withEarlierCapacity = withFreeTenths(previous.freeTenths);
-        return withEarlierCapacity.equals(previous)
-                && freeTenths.keySet().equals(previous.freeTenths.keySet())
-                && freeTenths.entrySet().stream()
-                        .allMatch(free ->
-                                free.getValue()
-                                        <= previous.freeTenths.getOrDefault(free.getKey(), 0L));
+    boolean hasMoreCapacityThan(ClusterDigest previous) {
+        return freeTenths.entrySet().stream()
+                .anyMatch(free ->
+                        free.getValue() > previous.freeTenths.getOrDefault(free.getKey(), 0L));
     }
 
     private static boolean isWithinTolerance(double previousMillis, double currentMillis) {

@@ -54,6 +54,10 @@ public final class WatchEventClassifier {
         QUOTA,
         /** All placements whose policy reschedules when a cluster joins or becomes ready again. */
         CLUSTER_JOINED,
+        /** The placements that use the cluster that is no longer ready, and those that wait. */
+        CLUSTER_LOST,
+        /** The placements that wait, and those for which the cluster had too little room. */
+        CAPACITY_GAINED,
         /** All placements whose policy reschedules when a cluster's properties change. */
         CLUSTER_CHANGED,
         /** The placements that the changed ClusterOverridePolicy selected or selects. */
@@ -198,13 +202,18 @@ public final class WatchEventClassifier {
         if (before.isEmpty() || (!before.get().ready() && current.ready())) {
             return Scope.CLUSTER_JOINED;
         }
-        if (current.isSameOrFullerThan(before.get())) {
-            return Scope.UNPLACED;
+        if (current.differsOnlyInCapacityFrom(before.get())) {
+            return current.hasMoreCapacityThan(before.get())
+                    ? Scope.CAPACITY_GAINED
+                    : Scope.UNPLACED;
         }
         boolean availabilityChanged =
                 before.get().ready() != current.ready()
                         || !before.get().lostSince().equals(current.lostSince());
-        return availabilityChanged ? Scope.EVERYTHING : Scope.CLUSTER_CHANGED;
+        if (!availabilityChanged) {
+            return Scope.CLUSTER_CHANGED;
+        }
+        return current.ready() ? Scope.EVERYTHING : Scope.CLUSTER_LOST;
     }
 
     /**

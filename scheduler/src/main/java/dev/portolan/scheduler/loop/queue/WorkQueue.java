@@ -2,11 +2,14 @@ package dev.portolan.scheduler.loop.queue;
 
 import com.google.common.collect.Lists;
 
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -30,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -63,6 +67,10 @@ public final class WorkQueue {
      */
     private final Set<ResourceKey> capacityLimited = new TreeSet<>();
 
+    /** The {@link Plan#tightClusters} of the latest plans that have any. Most lists are shared. */
+    private final Map<ResourceKey, List<ClusterName>> tightClusters = new HashMap<>();
+
+    private final WeakInterner interner = new WeakInterner();
     private final FairWorkQueue queue = new FairWorkQueue();
     private final Set<AffinityChange> affinityChanges = new LinkedHashSet<>();
 
@@ -102,6 +110,7 @@ public final class WorkQueue {
     public void reset() {
         classifier.clear();
         capacityLimited.clear();
+        tightClusters.clear();
         changedDependencies.clear();
         followDepths.clear();
         queue.clear();
@@ -155,6 +164,14 @@ public final class WorkQueue {
                             .forEach(queue::add);
             case CLUSTER_JOINED ->
                     addEverythingExcept(policy -> !policy.decideAgain().whenClusterJoins());
+            case CLUSTER_LOST -> {
+                var lost = new ClusterName(key.name());
+                addPlacements(placement ->
+                        placement.members().contains(lost)
+                                || placement.status().hold().isPresent()
+                                || mayLackCapacity(placement.key()));
+            }
+            case CAPACITY_GAINED -> onCapacityGained(event);
             case CLUSTER_CHANGED -> {
                 // The reservation must follow a patch that starts or stops applying to the member.
                 boolean isRelabelled =
@@ -175,6 +192,39 @@ public final class WorkQueue {
             case EVERYTHING -> addEverything();
         }
         return scope;
+    }
+
+    private void onCapacityGained(WatchEvent event) {
+        onCapacityFreed();
+        var member = new ClusterName(event.object().key().name());
+        Predicate<PlacementPolicy.Spec> optsOut =
+                policy -> !policy.decideAgain().whenClusterChanges();
+        tightClusters.forEach((key, tight) -> {
+            if (tight.contains(member) && !isExempt(key, optsOut)) {
+                queue.add(key);
+            }
+        });
+        // An expression can select members by their size.
+        Predicate<PlacementPolicy> hasExpressions =
+                policy -> PolicyLimits.expressionCost(policy.spec()) > 0;
+        if (WatchEventClassifier.differs(event, "status", "allocatable")) {
+            addPlacements(placement ->
+                    (workloads.mayBePatched(placement.key())
+                                    || cache.policyOf(placement).filter(hasExpressions).isPresent())
+                            && !isExempt(placement.key(), optsOut));
+        }
+    }
+
+    /** Queues the placements whose stored or in-flight version passes a test. */
+    private void addPlacements(Predicate<Placement> test) {
+        BiConsumer<ResourceKey, Placement> visitor =
+                (key, placement) -> {
+                    if (test.test(placement)) {
+                        queue.add(key);
+                    }
+                };
+        cache.placements().forEach(visitor);
+        inFlight.forEach(visitor);
     }
 
     private void addWithDependents(StoredObject object) {
@@ -345,6 +395,12 @@ public final class WorkQueue {
         } else {
             capacityLimited.remove(placement);
         }
+        tightClusters.compute(
+                placement,
+                (_, _) ->
+                        plan.tightClusters().isEmpty()
+                                ? null
+                                : interner.intern(plan.tightClusters()));
     }
 
     private boolean changesClusters(ResourceKey placement, Plan plan) {
@@ -359,6 +415,7 @@ public final class WorkQueue {
     public void forget(ResourceKey placement) {
         followDepths.remove(placement);
         capacityLimited.remove(placement);
+        tightClusters.remove(placement);
     }
 
     private void addWaitingForCapacity(Instant now) {

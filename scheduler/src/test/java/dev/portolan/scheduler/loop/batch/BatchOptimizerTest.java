@@ -123,6 +123,7 @@ final class BatchOptimizerTest {
                     false,
                     List.of(),
                     List.of(),
+                    List.of(),
                     Map.of(),
                     "",
                     "",

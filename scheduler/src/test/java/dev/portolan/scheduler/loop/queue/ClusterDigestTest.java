@@ -20,13 +20,14 @@ class ClusterDigestTest {
     @Test
     void shrinkingFreeCapacityDoesNotTriggerRescheduling() {
         assertThat(FULL).isNotEqualTo(EMPTY);
-        assertThat(FULL.isSameOrFullerThan(EMPTY)).isTrue();
+        assertThat(FULL.differsOnlyInCapacityFrom(EMPTY)).isTrue();
+        assertThat(FULL.hasMoreCapacityThan(EMPTY)).isFalse();
     }
 
     @Test
     void freedCapacityOrAnotherChangeTriggersRescheduling() {
-        assertThat(EMPTY.isSameOrFullerThan(FULL)).isFalse();
-        assertThat(digest(cluster(100).withLabel("tier", "edge")).isSameOrFullerThan(EMPTY))
+        assertThat(EMPTY.hasMoreCapacityThan(FULL)).isTrue();
+        assertThat(digest(cluster(100).withLabel("tier", "edge")).differsOnlyInCapacityFrom(EMPTY))
                 .isFalse();
     }
 

@@ -202,6 +202,7 @@ final class SchedulingViewTest {
                                     false,
                                     List.of(),
                                     List.of(),
+                                    List.of(),
                                     Map.of(),
                                     "",
                                     "",
