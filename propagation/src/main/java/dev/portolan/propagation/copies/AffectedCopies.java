@@ -52,7 +52,19 @@ final class AffectedCopies {
 
     /** Returns true if an object can affect a member that neither has nor gets a copy of it. */
     static boolean concernsAllMembers(ResourceKey key) {
-        return key.namespace().isNone() || PlacementPolicy.isType(key.type());
+        return (key.namespace().isNone() && !key.type().equals(ResourceType.MEMBER_CLUSTERS))
+                || PlacementPolicy.isType(key.type());
+    }
+
+    /**
+     * Returns true if a change can affect all members, whichever objects it has. In a stale state,
+     * the writes to one member depend on the health of the others.
+     */
+    static boolean affectsAllMembers(FederationChange change) {
+        return change.before().intents().control().isStale()
+                || change.after().intents().control().isStale()
+                || change.changes(snapshot -> snapshot.controls().suspendedMembers())
+                || change.changes(snapshot -> snapshot.intents().holds().unreadable());
     }
 
     static Set<ResourceKey> by(FederationChange change, MemberView view) {

@@ -49,8 +49,10 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     private final UpdateTurns turns;
     private final Map<ClusterName, Member> members = new ConcurrentHashMap<>();
 
-    /** The snapshot that all members have been given. Guarded by this. */
-    private FederationSnapshot snapshot = FederationSnapshot.EMPTY;
+    /**
+     * The latest snapshot whose change has reached all that it affects. Written under this lock.
+     */
+    private volatile FederationSnapshot snapshot = FederationSnapshot.EMPTY;
 
     private record Member(
             MemberCopies copies, ApplyStateMachine stateMachine, UnseenReductions reductions) {}
@@ -83,7 +85,6 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     }
 
     private synchronized void onFederationChanged(FederationChange change) {
-        snapshot = change.after();
         for (ClusterName name : change.members()) {
             Member member = members.get(name);
             if (member != null && change.changes(name, found -> found.cluster().labels())) {
@@ -102,16 +103,26 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                     AffectedCopies.concernsAllMembers(key)
                             ? members.keySet()
                             : Sets.union(
-                                    holdersAndTargets(key),
+                                    holdersAndTargets(key, change.after()),
                                     change.before().intents().membersOf(key));
             concerned.forEach(member -> keys.put(member, key));
         }
-        members.forEach((name, member) ->
-                member.copies().onFederationChanged(change.restrictedTo(keys.get(name))));
+        Map<ClusterName, MemberCopies> affected = new HashMap<>();
+        for (ClusterName name :
+                AffectedCopies.affectsAllMembers(change)
+                        ? members.keySet()
+                        : Sets.union(keys.keySet(), change.members())) {
+            Optional.ofNullable(members.get(name))
+                    .ifPresent(member -> affected.put(name, member.copies()));
+        }
+        affected.forEach(
+                (name, copies) -> copies.onFederationChanged(change.restrictedTo(keys.get(name))));
+        snapshot = change.after();
+        affected.values().forEach(MemberCopies::onChangeDelivered);
     }
 
-    private Set<ClusterName> holdersAndTargets(ResourceKey key) {
-        return Sets.union(leader.views().holdersOf(key), snapshot.intents().membersOf(key));
+    private Set<ClusterName> holdersAndTargets(ResourceKey key, FederationSnapshot state) {
+        return Sets.union(leader.views().holdersOf(key), state.intents().membersOf(key));
     }
 
     private synchronized void onViewChanged(ViewChange change, Consumer<CopyKey> enqueue) {
@@ -120,7 +131,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
         if (member == null) {
             var copies =
                     new MemberCopies(
-                            snapshot,
+                            () -> snapshot,
                             change.before(),
                             key -> enqueue.accept(new CopyKey(name, key)));
             member =
@@ -137,7 +148,7 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
         Set<ResourceKey> shown = member.reductions().removeShownBy(change.after());
         for (ResourceKey workload : Sets.union(change.replicaCounts(), shown)) {
             var counts = leader.views().replicaCounts().getOrDefault(workload, Map.of());
-            for (ClusterName other : holdersAndTargets(workload)) {
+            for (ClusterName other : holdersAndTargets(workload, snapshot)) {
                 if (!other.equals(name) && members.containsKey(other)) {
                     members.get(other).copies().onReplicasChanged(workload, counts);
                 }

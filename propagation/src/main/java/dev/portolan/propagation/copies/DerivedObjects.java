@@ -1,6 +1,5 @@
 package dev.portolan.propagation.copies;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 
@@ -20,7 +19,6 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
@@ -47,6 +45,7 @@ import java.util.stream.Stream;
 final class DerivedObjects {
     private final ClusterName name;
     private final LeaderContext leader;
+    private final PeersConfigMap peers;
     private final ImportPlanner importPlanner;
     private PersistentMap<ResourceKey, Document> imports = PersistentMap.empty();
     private Set<ResourceKey> inventoryKeys = Set.of();
@@ -55,7 +54,8 @@ final class DerivedObjects {
     private FederationSnapshot lastSnapshot = FederationSnapshot.EMPTY;
     private MemberView lastView;
 
-    DerivedObjects(MemberView view, LeaderContext leader) {
+    DerivedObjects(MemberView view, LeaderContext leader, PeersConfigMap peers) {
+        this.peers = peers;
         this.leader = leader;
         name = view.member();
         lastView = view;
@@ -86,6 +86,11 @@ final class DerivedObjects {
                 cluster.status().clusterId(),
                 cluster.gatewayStatus().map(GatewayStatus::addresses),
                 LatencyPeer.of(cluster));
+    }
+
+    static boolean wantsProfiles(FederationSnapshot.Member member) {
+        Document content = member.object().content();
+        return content.has("metadata", "annotations", MemberInventoryPlan.COPY_ANNOTATION);
     }
 
     static Set<String> apisOf(MemberView view) {
@@ -125,7 +130,7 @@ final class DerivedObjects {
         PersistentMap.changedKeys(imports, planned)
                 .forEach(key -> objects = objects.updated(key, planned.find(key)));
         imports = planned;
-        objects = objects.with(AgentObjects.PEERS, peersConfigMap(members.values(), snapshot));
+        objects = objects.with(AgentObjects.PEERS, peers.of(snapshot));
         objects = objects.updated(GatewayObjects.SECRET, gatewaySecret(members.values(), snapshot));
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
         lastSnapshot = snapshot;
@@ -178,10 +183,13 @@ final class DerivedObjects {
                         .map(view.localObjects()::get)
                         .toList();
         List<StoredObject> profiles =
-                ResourceRanges.ofType(snapshot.objects().keySet(), ResourceType.CLUSTER_PROFILES)
-                        .stream()
-                        .map(snapshot.objects()::get)
-                        .toList();
+                wantsProfiles(member)
+                        ? ResourceRanges.ofType(
+                                        snapshot.objects().keySet(), ResourceType.CLUSTER_PROFILES)
+                                .stream()
+                                .map(snapshot.objects()::get)
+                                .toList()
+                        : List.of();
         var plan =
                 MemberInventoryPlan.of(
                         new MemberInventoryPlan.Input(
@@ -197,28 +205,6 @@ final class DerivedObjects {
         inventoryWarnings = plan.warnings();
         // A user's template of the same name wins.
         return Maps.filterKeys(plan.objects(), key -> snapshot.desired(key).isEmpty());
-    }
-
-    /**
-     * Builds the ConfigMap that lists the agent's probe targets and the revoked volume
-     * certificates. The targets include this member; the agent skips its own entry.
-     */
-    private Document peersConfigMap(
-            Collection<MemberCluster> members, FederationSnapshot snapshot) {
-        List<LatencyPeer> peers =
-                members.stream().flatMap(member -> LatencyPeer.of(member).stream()).toList();
-        var object = Json.object("v1", "ConfigMap");
-        var metadata =
-                object.withObject("/metadata")
-                        .put("namespace", AgentObjects.PEERS.namespace().name())
-                        .put("name", AgentObjects.PEERS.name());
-        metadata.withObject("/labels").put(ManagedMetadata.DERIVED, "peers");
-        ObjectNode data = object.withObject("/data");
-        snapshot.objects()
-                .find(AgentObjects.REVOCATIONS)
-                .ifPresent(revocations -> revocations.content().textMap("data").forEach(data::put));
-        data.put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
-        return ManagedMetadata.stamp(Document.wrap(object), leader.federation());
     }
 
     private Optional<Document> gatewaySecret(

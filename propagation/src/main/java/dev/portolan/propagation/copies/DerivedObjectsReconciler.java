@@ -33,12 +33,14 @@ import java.util.function.Function;
 public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
     private final LeaderContext leader;
     private final Function<ClusterName, ApiCatalog> catalogs;
+    private final PeersConfigMap peers;
     private final Map<ClusterName, DerivedObjects> members = new ConcurrentHashMap<>();
 
     public DerivedObjectsReconciler(
             LeaderContext leader, Function<ClusterName, ApiCatalog> catalogs) {
         this.leader = leader;
         this.catalogs = catalogs;
+        peers = new PeersConfigMap(leader.federation());
     }
 
     @Override
@@ -58,15 +60,9 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
             return leader.views().all().keySet();
         }
         return change.objects().stream().anyMatch(DerivedObjectsReconciler::isInventory)
-                ? Maps.filterValues(
-                                change.after().members(), DerivedObjectsReconciler::wantsProfiles)
+                ? Maps.filterValues(change.after().members(), DerivedObjects::wantsProfiles)
                         .keySet()
                 : Set.of();
-    }
-
-    private static boolean wantsProfiles(FederationSnapshot.Member member) {
-        Document content = member.object().content();
-        return content.has("metadata", "annotations", MemberInventoryPlan.COPY_ANNOTATION);
     }
 
     private static boolean affectsAllMembers(FederationChange change) {
@@ -110,7 +106,7 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
             return ReconcileResult.DONE;
         }
         Map<ResourceKey, Document> objects =
-                members.computeIfAbsent(member, _ -> new DerivedObjects(view, leader))
+                members.computeIfAbsent(member, _ -> new DerivedObjects(view, leader, peers))
                         .next(snapshot.get(), view, catalogs.apply(member));
         leader.views().updateIfPresent(member, current -> current.withDerivedObjects(objects));
         // The next run releases the old versions that this one has compared with.

@@ -58,6 +58,7 @@ final class MemberCopies {
             Set<DependencyHold> holds,
             long change) {}
 
+    private final Supplier<FederationSnapshot> delivered;
     private final Consumer<ResourceKey> enqueue;
     private final WriteOrder order;
     private final Map<ResourceKey, CopyState> states = new HashMap<>();
@@ -65,23 +66,40 @@ final class MemberCopies {
             new EnumMap<>(DependencyHold.class);
     private final SetMultimap<Namespace, ResourceKey> waiting = HashMultimap.create();
     private Set<ResourceKey> unplanned = new HashSet<>();
-    private FederationSnapshot snapshot;
     private MemberView view;
 
-    MemberCopies(FederationSnapshot snapshot, MemberView view, Consumer<ResourceKey> enqueue) {
-        this.snapshot = snapshot;
+    /** The result of a change that this member has taken in, while others have yet to. */
+    private Optional<FederationSnapshot> ahead = Optional.empty();
+
+    /**
+     * @param delivered returns the latest snapshot whose change has reached all members that it
+     *     affects. The other members need not be visited.
+     */
+    MemberCopies(
+            Supplier<FederationSnapshot> delivered,
+            MemberView view,
+            Consumer<ResourceKey> enqueue) {
+        this.delivered = delivered;
         this.view = view;
         this.enqueue = enqueue;
         order = new WriteOrder(enqueue);
     }
 
     synchronized void onFederationChanged(FederationChange change) {
-        boolean wasWritable = isWritable() && isStale(snapshot) == isStale(change.after());
-        snapshot = change.after();
+        boolean wasWritable = isWritable() && isStale(snapshot()) == isStale(change.after());
+        ahead = Optional.of(change.after());
         if (change.reconfigures(view.member())) {
             retryFailures();
         }
         onChanged(wasWritable, () -> AffectedCopies.by(change, view));
+    }
+
+    synchronized void onChangeDelivered() {
+        ahead = Optional.empty();
+    }
+
+    private FederationSnapshot snapshot() {
+        return ahead.orElseGet(delivered);
     }
 
     synchronized void onViewChanged(ViewChange change) {
@@ -90,13 +108,13 @@ final class MemberCopies {
         if (!change.types().isEmpty()) {
             retryFailures();
         }
-        onChanged(wasWritable, () -> AffectedCopies.by(change, snapshot));
+        onChanged(wasWritable, () -> AffectedCopies.by(change, snapshot()));
     }
 
     /** Follows the replica counts of a workload in another member. */
     synchronized void onReplicasChanged(
             ResourceKey workload, Map<ClusterName, MemberReplicaCounts> counts) {
-        if (isWritable() && AffectedCopies.isMoving(workload, snapshot, view, counts)) {
+        if (isWritable() && AffectedCopies.isMoving(workload, snapshot(), view, counts)) {
             order.onChanged(Set.of(workload));
         }
     }
@@ -124,7 +142,7 @@ final class MemberCopies {
         if (wasWritable && isWritable()) {
             order.onChanged(affected.get());
         } else if (isWritable()) {
-            unplanned = AffectedCopies.all(snapshot, view);
+            unplanned = AffectedCopies.all(snapshot(), view);
             unplanned.addAll(states.keySet());
             unplanned.addAll(order.pending());
             order.onFullPass(newestFirst(unplanned));
@@ -140,7 +158,8 @@ final class MemberCopies {
                 .map(key ->
                         Map.entry(
                                 key,
-                                snapshot.objects()
+                                snapshot()
+                                        .objects()
                                         .find(key)
                                         .map(StoredObject::revision)
                                         .orElse(Revision.ZERO)))
@@ -150,7 +169,7 @@ final class MemberCopies {
     }
 
     private boolean isWritable() {
-        return isWritable(snapshot, view);
+        return isWritable(snapshot(), view);
     }
 
     private static boolean isWritable(FederationSnapshot snapshot, MemberView view) {
@@ -192,7 +211,7 @@ final class MemberCopies {
                 ? Optional.of(
                         new Attempt(
                                 key,
-                                snapshot,
+                                snapshot(),
                                 view,
                                 states.getOrDefault(key, CopyState.EMPTY),
                                 holdsIn(key.namespace()),
@@ -202,6 +221,7 @@ final class MemberCopies {
 
     /** A full pass follows the end of a stale state, and the first list of the pods. */
     private boolean isSkipped(ResourceKey key) {
+        FederationSnapshot snapshot = snapshot();
         if (isStale(snapshot)) {
             return !servesTraffic(key);
         }
@@ -222,7 +242,7 @@ final class MemberCopies {
         boolean isUnknown =
                 live.flatMap(ImportNames::importedBy)
                         .map(service -> service.key(ResourceType.SERVICE_IMPORTS))
-                        .filter(imported -> !snapshot.objects().containsKey(imported))
+                        .filter(imported -> !snapshot().objects().containsKey(imported))
                         .isPresent();
         return !isUnknown && PauseGate.servesTraffic(new Request(view.member(), key, live, wanted));
     }

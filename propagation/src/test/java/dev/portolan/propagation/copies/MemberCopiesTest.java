@@ -39,7 +39,7 @@ class MemberCopiesTest {
         MemberView after =
                 before.withManagedObjects(Map.of(gone, Document.empty(), pending, Document.empty()))
                         .withDerivedObjects(Map.of());
-        var copies = new MemberCopies(FederationSnapshot.read(store), before, _ -> {});
+        var copies = new MemberCopies(() -> FederationSnapshot.read(store), before, _ -> {});
         copies.onViewChanged(new ViewChange(before, after, false, Set.of(), Set.of()));
 
         assertThat(copies.tryWrite(copies.begin(gone).orElseThrow(), true)).isEqualTo(proceeds);
