@@ -25,6 +25,7 @@ import dev.portolan.benchmarks.members.RealMembersSuite;
 import dev.portolan.benchmarks.members.StartSuite;
 import dev.portolan.benchmarks.members.TraceSuite;
 import dev.portolan.benchmarks.members.TrafficSuite;
+import dev.portolan.benchmarks.members.WideFleetSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.BucketSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
@@ -75,6 +76,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
                     new FullMembersSuite(),
+                    new WideFleetSuite(),
                     new GrowthFloorSuite(),
                     new StartSuite(),
                     new RealMembersSuite(),

@@ -97,17 +97,20 @@ public final class LostMemberSuite implements BenchmarkSuite {
                 "the loss of " + victim.name(),
                 () -> {
                     long moved = deployments(survivors);
-                    Optional<Instant> lost =
-                            daemon.api()
-                                    .find(path(victim))
-                                    .map(MemberCluster::read)
-                                    .flatMap(MemberCluster::lostSince);
+                    Optional<Instant> lost = lostSince(daemon, victim);
                     if (lost.isEmpty() && moved > 0) {
                         throw new IllegalStateException(
                                 moved + " workloads moved before the loss was declared");
                     }
                     return lost;
                 });
+    }
+
+    static Optional<Instant> lostSince(BenchmarkDaemon daemon, SimulatedCluster member) {
+        return daemon.api()
+                .find(path(member))
+                .map(MemberCluster::read)
+                .flatMap(MemberCluster::lostSince);
     }
 
     static void awaitDeployments(List<SimulatedCluster> members, int count) {

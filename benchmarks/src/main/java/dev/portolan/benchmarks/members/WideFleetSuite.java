@@ -1,0 +1,142 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.BenchmarkDaemon;
+import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.ResidentMemory;
+import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ScratchDirectory;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.simulator.SimulatedCluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The suite {@code portolan bench growth-wide}: 1,000 simulated members, and 1,000 Deployments that
+ * each go to 100 of them. The members run no controllers, so the copies have no pods or status.
+ */
+public final class WideFleetSuite implements BenchmarkSuite {
+    private static final int WORKLOADS_PER_STEP = 50;
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Namespace DEFAULT = Namespace.of("default");
+
+    private static final String POLICY =
+            """
+            {"metadata": {"name": "all"},
+             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                      "replicas": {"mode": "Duplicate"}, "spread": [{"by": "cluster", "minGroups": %1$d, "maxGroups": %1$d}],
+                      "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists",
+                                       "effect": "NoExecute", "tolerationSeconds": 0}]}}
+            """;
+
+    @Override
+    public String name() {
+        return "growth-wide";
+    }
+
+    @Override
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        int size = quick ? 100 : 1_000;
+        int copies = size / 10;
+        try (var directory = ScratchDirectory.create("portolan-bench-wide");
+                var members = new SimulatedMembers(size, directory.path());
+                var daemon = BenchmarkDaemon.start(directory.path())) {
+            members.join(daemon);
+            members.all().forEach(member -> member.setControllersRunning(false));
+            daemon.create(
+                    "/apis/portolan.dev/v1alpha1/clusterplacementpolicies",
+                    POLICY.formatted(copies));
+            for (int created = 1; created <= size; created++) {
+                create(daemon, "web-" + created);
+                if (created % WORKLOADS_PER_STEP == 0) {
+                    String last = "web-" + created;
+                    awaitCopies(members.all(), List.of(last), copies, Duration.ofMillis(200));
+                }
+            }
+            Thread.sleep(
+                    Duration.ofSeconds(quick ? 1 : 35)); // The heap shrinks after 15 quiet seconds.
+            String label =
+                    "%,d workloads on %d of %,d simulated members each: "
+                            .formatted(size, copies, size);
+            ResidentMemory memory = daemon.memory();
+            rows.accept(
+                    ResultRow.atMost(label + "resident memory", memory.mebibytes(), "MiB", 4_096)
+                            .withPeer("its own peak: %.0f MiB", memory.peakMebibytes()));
+            LatencySamples arrivals =
+                    LatencySamples.collect(
+                            0,
+                            9,
+                            number -> {
+                                Thread.sleep(Duration.ofSeconds(1));
+                                long startNanos = System.nanoTime();
+                                create(daemon, "new-" + number);
+                                awaitCopies(
+                                        members.all(),
+                                        List.of("new-" + number),
+                                        copies,
+                                        Duration.ofMillis(20));
+                                return (System.nanoTime() - startNanos) / 1e9;
+                            });
+            rows.accept(
+                    ResultRow.atMost(
+                            label + "a new one arrives, median", arrivals.quantile(0.5), "s", 3));
+            rows.accept(loseOne(daemon, members.all(), copies, label));
+        }
+    }
+
+    private static ResultRow loseOne(
+            BenchmarkDaemon daemon, List<SimulatedCluster> members, int copies, String label)
+            throws InterruptedException {
+        List<SimulatedCluster> survivors = new ArrayList<>(members);
+        SimulatedCluster victim = survivors.removeFirst();
+        List<String> workloads =
+                victim.store().listLocal(ResourceType.DEPLOYMENTS, DEFAULT).stream()
+                        .map(copy -> copy.key().name())
+                        .toList();
+        victim.kill();
+        Instant declaredLostAt =
+                BenchmarkPoller.until(
+                        TIMEOUT,
+                        Duration.ofMillis(200),
+                        "the loss of " + victim.name(),
+                        () -> LostMemberSuite.lostSince(daemon, victim));
+        awaitCopies(survivors, workloads, copies, Duration.ofMillis(200));
+        return ResultRow.atMost(
+                        label
+                                + "a member is declared lost, until its workloads are applied"
+                                + " elsewhere",
+                        Duration.between(declaredLostAt, Instant.now()).toMillis() / 1e3,
+                        "s",
+                        10)
+                .withPeer("it had %d", workloads.size());
+    }
+
+    private static void create(BenchmarkDaemon daemon, String name) {
+        daemon.create(
+                "/apis/apps/v1/namespaces/default/deployments",
+                PropagationLatencyBenchmark.deployment(name).toJson());
+    }
+
+    private static void awaitCopies(
+            List<SimulatedCluster> members, List<String> workloads, int copies, Duration interval) {
+        for (String name : workloads) {
+            var key = new ResourceKey(ResourceType.DEPLOYMENTS, DEFAULT, name);
+            BenchmarkPoller.untilTrue(
+                    TIMEOUT,
+                    interval,
+                    "the copies of " + name,
+                    () ->
+                            members.stream()
+                                            .filter(member ->
+                                                    member.store().getLocal(key).isPresent())
+                                            .count()
+                                    >= copies);
+        }
+    }
+}
