@@ -90,6 +90,10 @@ class MemberViewPortsIT {
                                                                     "padding",
                                                                     "x".repeat(4 << 20))))),
                             new NonResourceRoute(
+                                    "/api/v1/namespaces/broken/pods",
+                                    false,
+                                    _ -> ApiResponse.json(200, Document.parse("{\"items\": [1]}"))),
+                            new NonResourceRoute(
                                     "/api/v1/namespaces/default/pods/web/log",
                                     false,
                                     _ ->
@@ -229,6 +233,18 @@ class MemberViewPortsIT {
         } while (!next.isEmpty());
 
         assertThat(sizes).containsExactly(8, 2);
+    }
+
+    @Test
+    void aMemberWhosePageBreaksDoesNotCountAsDown() {
+        var all =
+                new MemberObjectSource.PageRequest(
+                        ResourceType.PODS, Namespace.of("broken"), "", "", 500, false);
+
+        assertThatThrownBy(() -> ports.objects().list(EDGE, all))
+                .isInstanceOfSatisfying(
+                        MemberException.class,
+                        e -> assertThat(e.reason()).isEqualTo(MemberException.Reason.SERVER_ERROR));
     }
 
     @Test

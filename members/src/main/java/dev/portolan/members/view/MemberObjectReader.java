@@ -127,9 +127,16 @@ final class MemberObjectReader implements MemberObjectSource {
         MemberLink link = links.to(member);
         int limit = Math.min(request.limit(), PAGE_SIZE);
         while (limit > 0) {
-            List<MemberObject> items = new ArrayList<>();
-            try {
-                return new Page(items, readPage(link, request, limit, items));
+            List<Document> items = new ArrayList<>();
+            try (JsonResponse page = requestPage(link, request, limit)) {
+                link.requireSuccess(page);
+                try {
+                    String next = readPage(page, resource(request.type()), limit, items);
+                    return new Page(withTemplates(link, request, items), next);
+                } catch (MemberException e) {
+                    // The member has answered, so it must not count as down.
+                    throw e.withReason(MemberException.Reason.SERVER_ERROR);
+                }
             } catch (PageTooLarge _) {
                 limit = Math.min(items.size(), limit / 2);
             }
@@ -137,17 +144,19 @@ final class MemberObjectReader implements MemberObjectSource {
         throw MemberException.refused(member, "its API server ignores the limit of a list");
     }
 
+    private static JsonResponse requestPage(MemberLink link, PageRequest request, int limit)
+            throws InterruptedException {
+        return link.get(
+                resource(request.type()).path(request.namespace().name(), "")
+                        + pageQuery(limit, request.after())
+                        + "&labelSelector="
+                        + encode(request.labelSelector()));
+    }
+
     /** Adds the objects of a page to a list, and returns the token for the next. */
     private static String readPage(
-            MemberLink link, PageRequest request, int limit, List<MemberObject> items)
+            JsonResponse page, ApiCatalog.Resource resource, int limit, List<Document> items)
             throws InterruptedException {
-        ApiCatalog.Resource resource = resource(request.type());
-        Namespace namespace = request.namespace();
-        // A list of the owners pays only for a full page of one namespace.
-        var owners =
-                new OwnerChains(
-                        link,
-                        Optional.of(namespace).filter(one -> !one.isNone() && limit == PAGE_SIZE));
         var bytes = new AtomicLong();
         JsonResponse.ObjectConsumer collect =
                 item -> {
@@ -156,25 +165,31 @@ final class MemberObjectReader implements MemberObjectSource {
                             || items.size() == limit) {
                         throw new PageTooLarge();
                     }
-                    items.add(
-                            new MemberObject(
-                                    link.member(),
-                                    content,
-                                    request.findsTemplates()
-                                            ? owners.templateOf(content)
-                                            : Optional.empty()));
+                    items.add(content);
                 };
-        try (JsonResponse page =
-                link.get(
-                        resource.path(namespace.name(), "")
-                                + pageQuery(limit, request.after())
-                                + "&labelSelector="
-                                + encode(request.labelSelector()))) {
-            link.requireSuccess(page);
-            return page.withDeadline()
-                    .forEachItem("items", Set.of("metadata"), collect)
-                    .text("metadata", "continue");
+        return page.withDeadline()
+                .forEachItem("items", Set.of("metadata"), collect)
+                .text("metadata", "continue");
+    }
+
+    private static List<MemberObject> withTemplates(
+            MemberLink link, PageRequest request, List<Document> items)
+            throws InterruptedException {
+        // A list of the owners pays only for a full page of one namespace.
+        var owners =
+                new OwnerChains(
+                        link,
+                        Optional.of(request.namespace())
+                                .filter(one -> !one.isNone() && items.size() == PAGE_SIZE));
+        List<MemberObject> objects = new ArrayList<>();
+        for (Document item : items) {
+            objects.add(
+                    new MemberObject(
+                            link.member(),
+                            item,
+                            request.findsTemplates() ? owners.templateOf(item) : Optional.empty()));
         }
+        return objects;
     }
 
     private static final class PageTooLarge extends RuntimeException {}

@@ -33,6 +33,15 @@ public final class MemberException extends RuntimeException {
         this.reason = reason;
     }
 
+    private MemberException(MemberException cause, Reason reason) {
+        super(cause.getMessage(), cause);
+        this.reason = reason;
+    }
+
+    public MemberException withReason(Reason other) {
+        return new MemberException(this, other);
+    }
+
     public static MemberException unreachable(ClusterName member, String message) {
         return new MemberException(member, Reason.UNREACHABLE, message);
     }

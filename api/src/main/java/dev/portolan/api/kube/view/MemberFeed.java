@@ -116,8 +116,8 @@ final class MemberFeed {
     }
 
     private void onFailure(String message) {
-        firstAttemptsLeft = Math.max(0, firstAttemptsLeft - 1);
-        report(gap() == Gap.LISTING && firstAttemptsLeft == 0 ? Gap.NO_ANSWER : gap(), message);
+        boolean isSpent = gap() == Gap.LISTING && --firstAttemptsLeft == 0;
+        report(isSpent ? Gap.NO_ANSWER : gap(), message);
     }
 
     private Gap gap() {

@@ -137,12 +137,13 @@ final class MemberPager {
             warnings.add(ViewErrors.missing(ViewErrors.notReady(member), type));
             return Part.NONE;
         }
+        boolean seesAll = access.systemPermission(request.caller()).allows(member);
+        // The number of pages would tell a tenant how many hidden objects its selector matches.
         String labels =
                 request.request()
                         .parameter("labelSelector")
-                        .filter(terms -> !terms.contains(QualifiedNames.CLUSTER_LABEL))
+                        .filter(terms -> seesAll && !terms.contains(QualifiedNames.CLUSTER_LABEL))
                         .orElse("");
-        boolean seesAll = access.systemPermission(request.caller()).allows(member);
         try {
             MemberObjectSource.Page page =
                     source.list(

@@ -41,7 +41,10 @@ final class FakeMembers implements MemberObjectSource {
     /** Members whose pages answer, but whose whole list takes for ever. */
     final Set<ClusterName> large = ConcurrentHashMap.newKeySet();
 
-    /** Members whose pages fail. */
+    /** The label selectors of the pages that were asked for. */
+    final Set<String> selectors = ConcurrentHashMap.newKeySet();
+
+    /** Members that refuse connections. */
     final Set<ClusterName> broken = ConcurrentHashMap.newKeySet();
 
     final List<PodStreams.Request> streamRequests = new CopyOnWriteArrayList<>();
@@ -148,6 +151,7 @@ final class FakeMembers implements MemberObjectSource {
             ClusterName member, ResourceType type, Namespace namespace, Listener listener)
             throws InterruptedException {
         lists.incrementAndGet();
+        failIfBroken(member);
         hangIfSilent(member);
         listener.onPage();
         new CountDownLatch(large.contains(member) ? 1 : 0).await();
@@ -170,9 +174,8 @@ final class FakeMembers implements MemberObjectSource {
     /** The token is the name of the next pod, as in Kubernetes. */
     @Override
     public Page list(ClusterName member, PageRequest request) {
-        if (broken.contains(member)) {
-            throw MemberException.unreachable(member, "connection refused");
-        }
+        failIfBroken(member);
+        selectors.add(request.labelSelector());
         List<MemberObject> rest =
                 objects.values().stream()
                         .filter(pod ->
@@ -185,6 +188,12 @@ final class FakeMembers implements MemberObjectSource {
                         rest.subList(0, request.limit()),
                         rest.get(request.limit()).content().name())
                 : new Page(rest, "");
+    }
+
+    private void failIfBroken(ClusterName member) {
+        if (broken.contains(member)) {
+            throw MemberException.unreachable(member, "connection refused");
+        }
     }
 
     private void hangIfSilent(ClusterName member) throws InterruptedException {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,6 +204,9 @@ class FederatedViewIT {
                 .as("a token of another list")
                 .isEqualTo("410");
 
+        var _ = view.get(ANN, urls.get(2) + "&labelSelector=secret=guess");
+        assertThat(members.selectors).as("the selectors that meet hidden pods").containsExactly("");
+
         members.broken.add(beta);
         assertThat(view.warnings(urls.get(2)))
                 .singleElement()
@@ -211,6 +215,22 @@ class FederatedViewIT {
         assertThat(view.get(ANN, urls.get(3)).text("code"))
                 .as("a member that fails halfway")
                 .isEqualTo("503");
+    }
+
+    @Test
+    @Tag("slow")
+    void theFirstListOfAMemberThatWasDownIsAwaitedToo() {
+        var beta = new ClusterName("beta");
+        members.broken.add(beta);
+        members.large.add(beta);
+        assertThat(view.warnings(PODS)).singleElement().asString().contains("beta");
+        int lists = members.lists.get();
+        await().atMost(Duration.ofSeconds(30)).until(() -> members.lists.get() >= lists + 2);
+
+        members.broken.remove(beta);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> view.get(ANN, PODS).text("code").equals("503"));
     }
 
     @Test
