@@ -75,6 +75,13 @@ public record MemberUnjoin(
 
     /** No drain moves a stray, so the cleanup would delete what may be its only copy. */
     static void requireNoStrays(MemberCluster member) {
+        if (member.isListing()) {
+            throw new ClientException(
+                    member.name()
+                            + " is still being listed, so its copies are unknown. Try again when it"
+                            + " is Ready, keep them with --orphan, or delete them with --force."
+                            + " Nothing was changed.");
+        }
         if (member.status().strays().stream().anyMatch(stray -> !stray.key().type().holdsData())) {
             throw new ClientException(
                     member.name()

@@ -7,11 +7,13 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,6 +52,21 @@ class MemberCleanupTest {
         MemberUnjoin.requireNoStrays(withStray("persistentvolumeclaims"));
         assertThatThrownBy(() -> MemberUnjoin.requireNoStrays(withStray("deployments.apps")))
                 .hasMessageContaining("--orphan");
+    }
+
+    @Test
+    void aMemberWhoseCopiesAreUnknownIsNotUnjoined() {
+        var listing = Condition.of(MemberCluster.LISTED, false, "Listing", "", Instant.EPOCH);
+        Document member =
+                MemberClusterFixture.aCluster("fra")
+                        .document()
+                        .edit(root ->
+                                root.putObject("status")
+                                        .putArray("conditions")
+                                        .add(Json.tree(listing)));
+
+        assertThatThrownBy(() -> MemberUnjoin.requireNoStrays(MemberCluster.read(member)))
+                .hasMessageContaining("still being listed");
     }
 
     private static MemberCluster withStray(String resource) {

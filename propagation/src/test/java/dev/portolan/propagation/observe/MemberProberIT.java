@@ -111,7 +111,7 @@ class MemberProberIT {
                                             new Reply(503, "service unavailable");
                                     default -> emptyCluster(path);
                                 },
-                        "MemberAnswers");
+                        "Listing");
         assertThat(health.agent().reason()).isEqualTo(AgentHealth.Reason.NoAgent);
     }
 

@@ -27,7 +27,7 @@ final class PrimaryHealth {
         if (member.isServing()) {
             return !deliversSnapshots(state);
         }
-        return member.lostSince().isPresent() || !member.wasEverReady();
+        return member.lostSince().isPresent() || !(member.wasEverReady() || member.isListing());
     }
 
     private static boolean deliversSnapshots(GroupState state) {
