@@ -28,6 +28,7 @@ import dev.portolan.benchmarks.members.TrafficSuite;
 import dev.portolan.benchmarks.members.WideFleetSuite;
 import dev.portolan.benchmarks.placement.PlacementSuite;
 import dev.portolan.benchmarks.volumes.BucketSuite;
+import dev.portolan.benchmarks.volumes.LargeFileSuite;
 import dev.portolan.benchmarks.volumes.VolumesSuite;
 
 import picocli.CommandLine;
@@ -83,6 +84,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new TrafficSuite(),
                     new VolumesSuite(),
                     new BucketSuite(),
+                    new LargeFileSuite(),
                     new CliSuite());
 
     @Spec private CommandSpec spec;

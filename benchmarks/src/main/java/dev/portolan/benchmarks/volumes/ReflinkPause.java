@@ -5,7 +5,6 @@ import dev.portolan.replication.generation.WritePause;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,50 +29,18 @@ final class ReflinkPause {
     private volatile boolean stopped;
     private long longestNanos;
 
-    static boolean isPossible() {
-        return System.getProperty("user.name").equals("root")
-                && VolumeTools.isInstalled("mkfs.xfs")
-                && Files.isWritable(Path.of("/dev/loop-control"));
-    }
-
     /** Returns the longest pause in milliseconds. */
     double measure(VolumeTools tools, int mebibytes) throws IOException {
-        String image = tools.directory().resolve("image").toString();
-        Path volume = Files.createDirectory(tools.directory().resolve("volume"));
-        tools.time("truncate", "--size=" + (mebibytes + 2048) + "M", image);
-        tools.time("mkfs.xfs", "-q", "-m", "reflink=1", image);
-        String device =
-                tools.output(List.of("losetup", "--find", "--show", "--direct-io=on", image))
-                        .strip();
-        try {
-            tools.time("mount", device, volume.toString());
-            try {
-                fill(volume, mebibytes / FILES);
-                // Otherwise the first snapshot would compete with the writeback of the whole
-                // volume.
-                tools.time("sync", "--file-system", volume.toString());
-                snapshotWhileWriting(volume, tools.directory());
-            } finally {
-                tools.time("umount", volume.toString());
+        try (var volume = XfsVolume.mount(tools, mebibytes + 2048)) {
+            for (int i = 0; i < FILES; i++) {
+                files.add(volume.root().resolve("table-" + i));
+                LargeFileSuite.fill(files.getLast(), mebibytes / FILES);
             }
-        } finally {
-            tools.time("losetup", "--detach", device);
+            // Otherwise the first snapshot would compete with the writeback of the whole volume.
+            volume.sync();
+            snapshotWhileWriting(volume.root(), tools.directory());
         }
         return longestNanos / 1e6;
-    }
-
-    /** Repeats one MiB, which keeps the store small. The pause does not depend on the content. */
-    private void fill(Path volume, int fileMebibytes) throws IOException {
-        byte[] chunk = new byte[1 << 20];
-        new Random(1).nextBytes(chunk);
-        for (int i = 0; i < FILES; i++) {
-            files.add(volume.resolve("table-" + i));
-            try (var out = Files.newOutputStream(files.getLast())) {
-                for (int written = 0; written < fileMebibytes; written++) {
-                    out.write(chunk);
-                }
-            }
-        }
     }
 
     private void snapshotWhileWriting(Path volume, Path directory) throws IOException {

@@ -22,6 +22,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -73,6 +74,11 @@ final class ReplicationPair implements AutoCloseable {
         }
     }
 
+    /** Lets snapshots keep reflinks in the volume, as a primary's agent does. */
+    void keepReflinks() {
+        source.keepReflinksIn(List.of(volume));
+    }
+
     GenerationManifest snapshot(WritePause pause) {
         var id = new GenerationId(EPOCH, new Generation(++number));
         try (StagedGeneration staged = source.stageSnapshot(id, Map.of("data", volume), pause)) {
@@ -83,6 +89,7 @@ final class ReplicationPair implements AutoCloseable {
 
     @Override
     public void close() {
+        source.keepReflinksIn(List.of());
         receiver.close();
     }
 }

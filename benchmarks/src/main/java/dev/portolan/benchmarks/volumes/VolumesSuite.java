@@ -67,11 +67,12 @@ public final class VolumesSuite implements BenchmarkSuite {
         measureDatabase(64, false, _ -> {});
         measureDatabase(quick ? 128 : 2048, true, rows);
         new BucketSuite().run(quick, rows);
-        if (ReflinkPause.isPossible()) {
+        if (XfsVolume.isPossible()) {
             measurePause(quick ? 160 : 10_240, rows);
         } else {
             System.err.println("volumes: the pause with reflinks needs root and mkfs.xfs; skipped");
         }
+        new LargeFileSuite().run(quick, rows);
         measureSmallFiles(quick ? 10_000 : 1_000_000, rows);
         measureSparseVolume(quick ? 64 : 4096, rows);
         measureDenseVolumes(quick ? List.of(32, 64, 128) : List.of(1024, 3072, 8192), rows);

@@ -1,5 +1,7 @@
 package dev.portolan.replication.agent;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.HostRequest;
@@ -12,7 +14,9 @@ import dev.portolan.replication.generation.GenerationStore;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Runs the loops of a volume group that this node hosts, and publishes its status. */
@@ -70,6 +74,7 @@ final class HostedGroup implements AutoCloseable {
                     load();
                     agent.reconcile();
                 });
+        dataLoops.every("reflinks", POD_INTERVAL, this::limitReflinks);
         dataLoops.every(
                 "trials", pollInterval, () -> agent.desired().ifPresent(_ -> agent.trials().run()));
         environment
@@ -95,9 +100,32 @@ final class HostedGroup implements AutoCloseable {
         }
     }
 
+    /**
+     * Keeps reflinks only in the volumes that this member writes, and only until their pod begins
+     * to terminate, so that the kubelet can unmount them. It must not wait for a snapshot.
+     */
+    private void limitReflinks() {
+        Collection<Path> volumes = List.of();
+        try {
+            EpochLedger ledger = agent.ledger();
+            if (ledger.isWriter()) {
+                Map<String, String> claims = Maps.toMap(ledger.claims(), claim -> claim);
+                volumes =
+                        environment
+                                .ports()
+                                .directories()
+                                .mounted(ledger.namespace(), claims)
+                                .values();
+            }
+        } finally {
+            store.keepReflinksIn(volumes);
+        }
+    }
+
     /** Stops everything but the renewal of the lease. The ledger does not change afterwards. */
     void deactivate() {
         dataLoops.close();
+        store.keepReflinksIn(List.of());
         agent.close();
     }
 

@@ -308,7 +308,19 @@ final class NativeEngine implements ReplicationEngine {
 
     @Override
     public Optional<Obstacle> obstacle(Epoch epoch) {
-        return volumes.obstacle().or(() -> failures.obstacle(epoch)).or(trials::obstacle);
+        return volumes.obstacle()
+                .or(() -> failures.obstacle(epoch))
+                .or(this::fullReadMismatch)
+                .or(trials::obstacle);
+    }
+
+    /** Until the next snapshot has read everything, other files may be stored wrongly too. */
+    private Optional<Obstacle> fullReadMismatch() {
+        return generations
+                .store()
+                .fullReadMismatch()
+                .filter(_ -> ledger.get().isWriter())
+                .map(message -> new Obstacle(Obstacle.Reason.SnapshotFailed, message));
     }
 
     @Override

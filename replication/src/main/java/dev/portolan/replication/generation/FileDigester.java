@@ -5,9 +5,12 @@ import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
 import dev.portolan.replication.pages.PageStore;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,12 +45,20 @@ final class FileDigester implements AutoCloseable {
     /**
      * Reads a file up to its known size, and writes the entries of its segments.
      *
+     * @param comparison for a clone, whose holes and unchanged pages are then not read
      * @param previous a manifest that may have the file's previous version
      * @return the size, which is less if the file has shrunk
      */
-    long read(Source source, ManifestReader previous, ManifestWriter manifest) throws IOException {
+    long read(
+            Source source,
+            @Nullable CloneComparison comparison,
+            ManifestReader previous,
+            ManifestWriter manifest)
+            throws IOException {
         long size = source.sizeBytes();
         long offset = 0;
+        // On XFS, a clone has holes where its file has preallocated blocks.
+        boolean hasHoles = source.sparse() || comparison != null;
         do {
             EntryPath path = source.path().withSegment(offset / ManifestEntry.SEGMENT_BYTES);
             long end =
@@ -58,23 +69,38 @@ final class FileDigester implements AutoCloseable {
                             + offset;
             PageDigests before = previous.pagesAt(path);
             var digests = new PageDigests.Builder();
-            offset = skipHole(source, offset);
+            BitSet unchanged =
+                    comparison == null ? new BitSet() : comparison.unchangedPages(path.segment());
+            offset = hasHoles ? skipHole(source, offset) : offset;
             while (offset < Math.min(end, size)) {
-                source.file()
-                        .read(
-                                batch.clear().limit((int) Math.min(batch.capacity(), end - offset)),
-                                offset);
+                long page = offset / PageDigest.PAGE_BYTES;
+                int inSegment = (int) (page % ManifestEntry.SEGMENT_PAGES);
+                int nextUnchanged = unchanged.nextSetBit(inSegment);
+                if (nextUnchanged == inSegment) {
+                    digests.add(page, before.digestOf(page));
+                    offset += PageDigest.PAGE_BYTES;
+                    continue;
+                }
+                long pages =
+                        nextUnchanged < 0
+                                ? BATCH_PAGES
+                                : Math.min(BATCH_PAGES, nextUnchanged - inSegment);
+                batch.clear().limit((int) Math.min(pages * PageDigest.PAGE_BYTES, end - offset));
+                source.file().read(batch, offset);
                 if (batch.hasRemaining()) {
                     size = offset + batch.position();
                 }
-                digestBatch(offset / PageDigest.PAGE_BYTES, before, digests);
+                digestBatch(page, before, digests);
                 offset += batch.position();
-                offset = offset < size ? skipHole(source, offset) : offset;
+                offset = (hasHoles && offset < size) ? skipHole(source, offset) : offset;
             }
-            if (path.segment() == 0 || digests.count() > 0 || size < source.sizeBytes()) {
+            PageDigests after = digests.build(size);
+            if (comparison != null) {
+                comparison.onSegment(path.segment(), before, after);
+            }
+            if (path.segment() == 0 || after.count() > 0 || size < source.sizeBytes()) {
                 manifest.write(
-                        ManifestEntry.ofSegment(
-                                path, source.metadata(), digests.build(size), source.sparse()));
+                        ManifestEntry.ofSegment(path, source.metadata(), after, source.sparse()));
             }
         } while (offset < size);
         return size;
@@ -82,7 +108,7 @@ final class FileDigester implements AutoCloseable {
 
     /** Returns the start of the first page with data, from a page's start on. */
     private static long skipHole(Source source, long offset) throws IOException {
-        long data = source.sparse() ? source.file().nextData(offset) : offset;
+        long data = source.file().nextData(offset);
         return data >= source.sizeBytes()
                 ? source.sizeBytes()
                 : data - data % PageDigest.PAGE_BYTES;

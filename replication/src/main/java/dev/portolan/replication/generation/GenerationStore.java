@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,8 @@ import java.util.stream.Stream;
  * on a platform thread. Throws {@link ReplicationException} on I/O errors.
  */
 public final class GenerationStore {
-    /** Each file is read again after this many snapshots, whatever its stamp says. */
-    private static final int STAMP_LIFETIME_SNAPSHOTS = 1000;
+    /** Each file is read in full once in this many snapshots, whatever its stamp or extents say. */
+    static final int FULL_READ_PERIOD = 1000;
 
     /** The free space that a transfer leaves for manifests and for the agent's ledger. */
     private static final long RESERVED_BYTES = 16 << 20;
@@ -57,8 +58,11 @@ public final class GenerationStore {
     private final NamespaceShares.Account divergencesDisk;
     private final DivergenceDirectories divergences;
     private final StoreMaintenance maintenance;
+    private final KeptClones keptClones;
     private final AtomicReference<Optional<LastSnapshot>> lastSnapshot =
             new AtomicReference<>(Optional.empty());
+
+    private volatile Optional<String> mismatch = Optional.empty();
 
     private volatile boolean skipOwners;
 
@@ -80,6 +84,7 @@ public final class GenerationStore {
         this.root = root;
         this.budget = budget;
         stampsHeap = budget.heap().open(group.namespace());
+        keptClones = new KeptClones(openHeapAccount());
         pages = new PageStore(packs, budget, group.namespace());
         catalog = new GenerationCatalog(group, root, budget.disk().open(group.namespace()));
         maintenance = new StoreMaintenance(catalog, pages);
@@ -137,6 +142,23 @@ public final class GenerationStore {
      */
     public void skipOwners(boolean skip) {
         skipOwners = skip;
+    }
+
+    /**
+     * Lets snapshots keep reflinks in these volumes, with which the next ones skip the unchanged
+     * parts of large files. Releases those in other volumes, and in volumes with little free space.
+     * A reflink keeps its mount busy, so call this several times a second, also during a snapshot.
+     */
+    public void keepReflinksIn(Collection<Path> volumes) {
+        keptClones.allowIn(volumes);
+    }
+
+    /**
+     * Returns a message if the last snapshot found a change that reflinks did not show. The next
+     * snapshot then reads every file, and this store keeps no reflinks any more.
+     */
+    public Optional<String> fullReadMismatch() {
+        return mismatch;
     }
 
     /** Keeps every generation, as while older ones are arriving, or stops doing so. */
@@ -254,25 +276,29 @@ public final class GenerationStore {
             StagedGeneration staged, GenerationId id, Map<String, Path> volumes, WritePause pause)
             throws IOException {
         Optional<GenerationManifest> newest = catalog.pin(_ -> true);
-        try (var builder = new SnapshotBuilder(group, id, volumes, pages, openHeapAccount())) {
+        try (var builder =
+                new SnapshotBuilder(group, id, volumes, pages, keptClones, openHeapAccount())) {
             long lossCount = staged.lossCountAtStart();
-            ChangeStamps stamps =
+            Optional<ChangeStamps> valid =
                     lastSnapshot
                             .getAndSet(Optional.empty())
                             .filter(last ->
                                     last.lossCount() == lossCount
+                                            && last.snapshot().mismatch().isEmpty()
                                             && newest.equals(
                                                     Optional.of(last.snapshot().manifest())))
-                            .map(last -> last.snapshot().stamps())
-                            .orElseGet(() -> new ChangeStamps(stampsHeap));
-            stamps.expire(
-                    Math.floorMod(id.number().value(), STAMP_LIFETIME_SNAPSHOTS),
-                    STAMP_LIFETIME_SNAPSHOTS);
+                            .map(last -> last.snapshot().stamps());
+            if (valid.isEmpty() || pause instanceof WritePause.Copied) {
+                keptClones.releaseAll();
+            }
+            ChangeStamps stamps = valid.orElseGet(() -> new ChangeStamps(stampsHeap));
+            stamps.expire(Math.floorMod(id.number().value(), FULL_READ_PERIOD), FULL_READ_PERIOD);
             SnapshotBuilder.Snapshot snapshot =
                     builder.build(
                             ScanResult.of(newest.map(this::manifestFile), stamps), staged, pause);
             stampsHeap.set(snapshot.stamps().heapBytes());
             staged.setManifest(snapshot.manifest());
+            mismatch = snapshot.mismatch();
             lastSnapshot.set(Optional.of(new LastSnapshot(snapshot, lossCount)));
         } finally {
             newest.ifPresent(manifest -> catalog.unpin(manifest.id()));
@@ -498,6 +524,7 @@ public final class GenerationStore {
 
     /** Returns the store's share of the {@link StoreBudget}. Do not use the store afterwards. */
     public void close() {
+        keepReflinksIn(List.of());
         try (stampsHeap;
                 divergencesDisk;
                 catalog) {

@@ -57,6 +57,12 @@ public record PageDigests(long sizeBytes, ByteBuffer runs, ByteBuffer digests) {
         return PageDigest.read(digests, index * PageDigest.BYTES);
     }
 
+    /** Returns the digest of any page, by its number. */
+    PageDigest digestOf(long pageNumber) {
+        int index = indexOf(pageNumber);
+        return index < 0 ? PageDigest.ZEROS : digest(index);
+    }
+
     /**
      * Returns a listed page's length in bytes, which is less than a full page only at the file's
      * end.

@@ -4,8 +4,6 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.pages.NamespaceShares;
 import dev.portolan.replication.pages.PageStore;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +28,8 @@ final class SnapshotBuilder implements AutoCloseable {
      */
     private static final long MIN_JOURNALED_MANIFEST_BYTES = 48 << 10;
 
-    /** A finished manifest, and the stamps of its entries. */
-    record Snapshot(GenerationManifest manifest, ChangeStamps stamps) {}
+    /** A finished manifest, the stamps of its entries, and the {@link FileClones#mismatch}. */
+    record Snapshot(GenerationManifest manifest, ChangeStamps stamps, Optional<String> mismatch) {}
 
     private final ManifestReader.Header draftHeader;
     private final Map<String, Path> volumes;
@@ -40,7 +38,8 @@ final class SnapshotBuilder implements AutoCloseable {
     private final FileDigester digester;
     private final ChangeJournal journal;
     private final BusyFiles busy = new BusyFiles();
-    private final FileClones clones = new FileClones();
+    private final KeptClones kept;
+    private final FileClones clones;
 
     /**
      * @param heap an account that the builder closes
@@ -50,12 +49,16 @@ final class SnapshotBuilder implements AutoCloseable {
             GenerationId id,
             Map<String, Path> volumes,
             PageStore pages,
-            NamespaceShares.Account heap) {
+            KeptClones kept,
+            NamespaceShares.Account heap)
+            throws IOException {
         draftHeader = new ManifestReader.Header(group, id, Instant.EPOCH, false);
         this.volumes = volumes;
         this.pages = pages;
         this.heap = heap;
+        this.kept = kept;
         digester = new FileDigester(pages);
+        clones = new FileClones(kept, volumes, id.number().value(), digester);
         journal = new ChangeJournal(volumes.keySet(), heap);
     }
 
@@ -82,7 +85,7 @@ final class SnapshotBuilder implements AutoCloseable {
                             paused.since(),
                             paused.applicationConsistent());
             changes = journal.finish(base, paused.writers());
-            patch = scan(base, changes, patchFile, clones);
+            patch = scan(base, changes, patchFile, /* paused= */ true);
         }
         journal.close();
         boolean isWhole =
@@ -93,7 +96,12 @@ final class SnapshotBuilder implements AutoCloseable {
             manifest.writeHeader(header);
             ChangeStamps stamps = merge(base, unchanged, changes, patch, manifest);
             manifest.endEntries();
-            return new Snapshot(manifest.finish(header), stamps);
+            try (var files =
+                    ManifestReader.open(
+                            Optional.of(staged.manifestFile()), manifest.checkpoints())) {
+                kept.retainFilesOf(files);
+            }
+            return new Snapshot(manifest.finish(header), stamps, clones.mismatch());
         }
     }
 
@@ -106,7 +114,12 @@ final class SnapshotBuilder implements AutoCloseable {
                     || Files.size(base.manifestFile().get()) >= MIN_JOURNALED_MANIFEST_BYTES) {
                 journal.restart(volumes);
             }
-            base = scan(base, ChangedPaths.all(volumes.keySet()), staged.createScratchFile(), null);
+            base =
+                    scan(
+                            base,
+                            ChangedPaths.all(volumes.keySet()),
+                            staged.createScratchFile(),
+                            /* paused= */ false);
             heap.set(base.heapBytes());
             if (pages.addedBytes() - addedBytes < REPEAT_PRE_COPY_BYTES) {
                 break;
@@ -117,20 +130,20 @@ final class SnapshotBuilder implements AutoCloseable {
         return base;
     }
 
-    private ScanResult scan(
-            ScanResult base, ChangedPaths paths, Path file, @Nullable FileClones deferred)
+    private ScanResult scan(ScanResult base, ChangedPaths paths, Path file, boolean paused)
             throws IOException {
         try (ManifestReader previous = base.open();
                 var manifest = new ManifestWriter(file, heap)) {
             manifest.writeHeader(draftHeader);
+            clones.compareWith(base);
             ScanResult result =
                     new VolumeScanner(
-                                    new VolumeScanner.Tools(digester, busy, heap),
+                                    new VolumeScanner.Tools(digester, busy, clones, heap),
                                     previous,
                                     base.stamps(),
                                     manifest,
                                     paths,
-                                    deferred)
+                                    paused)
                             .scan(volumes, file);
             manifest.endEntries();
             return result;
@@ -166,7 +179,7 @@ final class SnapshotBuilder implements AutoCloseable {
                     hasUnchanged = unchanged.next();
                 } else {
                     stamps.copy(manifest.nextOrdinal(), patch.stamps(), changed.ordinal());
-                    if (!clones.complete(changed.path(), digester, beforeClones, manifest)) {
+                    if (!clones.complete(changed.path(), beforeClones, manifest)) {
                         manifest.copy(changed);
                     }
                     hasChanged = changed.next();

@@ -9,8 +9,6 @@ import dev.portolan.replication.linux.OpenDirectory;
 import dev.portolan.replication.linux.OpenFile;
 import dev.portolan.replication.pages.NamespaceShares;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -35,18 +33,23 @@ final class VolumeScanner {
     private record InodeId(long fileSystem, long inode) {}
 
     /** The collaborators that all passes of one snapshot share. */
-    record Tools(FileDigester digester, BusyFiles busy, NamespaceShares.Account heap) {}
+    record Tools(
+            FileDigester digester,
+            BusyFiles busy,
+            FileClones clones,
+            NamespaceShares.Account heap) {}
 
     private final FileDigester digester;
     private final BusyFiles busy;
+    private final FileClones clones;
     private final NamespaceShares.Account heap;
     private final ManifestReader previous;
     private final ChangeStamps previousStamps;
     private final ManifestWriter manifest;
     private final ChangedPaths changes;
 
-    /** Present only in the final pass, during which the writers are paused. */
-    private final @Nullable FileClones clones;
+    /** True in the final pass, during which the writers are paused. */
+    private final boolean paused;
 
     private final ChangeStamps stamps;
     private final BitSet unsure = new BitSet();
@@ -61,15 +64,16 @@ final class VolumeScanner {
             ChangeStamps previousStamps,
             ManifestWriter manifest,
             ChangedPaths changes,
-            @Nullable FileClones clones) {
+            boolean paused) {
         digester = tools.digester();
         busy = tools.busy();
+        clones = tools.clones();
         heap = tools.heap();
         this.previous = previous;
         this.previousStamps = previousStamps;
         this.manifest = manifest;
         this.changes = changes;
-        this.clones = clones;
+        this.paused = paused;
         stamps = new ChangeStamps(heap);
     }
 
@@ -97,6 +101,7 @@ final class VolumeScanner {
                                 device,
                                 device.sizeBytes(),
                                 false),
+                        null,
                         previous,
                         manifest);
             }
@@ -157,7 +162,9 @@ final class VolumeScanner {
                             path,
                             FileMetadata.none(status.type()),
                             new ManifestEntry.HardLink(first)));
-        } else if (previous.advanceTo(path) && previousStamps.matches(previous.ordinal(), status)) {
+        } else if (previous.advanceTo(path)
+                && previousStamps.matches(previous.ordinal(), status)
+                && !clones.isFullReadDue(path)) {
             if (whole) {
                 record(status, /* stamped= */ true);
                 copyPrevious(path);
@@ -191,7 +198,7 @@ final class VolumeScanner {
                         path,
                         inode,
                         status,
-                        clones == null
+                        !paused
                                 && stampsAreReliable
                                 && ChangeStamps.isSettled(status, fileClockNanos));
             }
@@ -216,7 +223,7 @@ final class VolumeScanner {
                     file.nextData(0);
                     file.writeBack();
                 }
-                if (!stamped && clones == null && willBeCloned(parent, file, status)) {
+                if (!stamped && !paused && willBeCloned(parent, path, file, status)) {
                     // The final pass replaces these entries, and compares the file with their
                     // pages.
                     busy.add(inode.openForReading());
@@ -251,25 +258,24 @@ final class VolumeScanner {
         long sizeBytes = status.sizeBytes();
         manifest.checkRoomFor(Math.min(sizeBytes, status.allocatedBytes()));
         boolean sparse = status.allocatedBytes() < sizeBytes;
-        OpenFile clone =
-                (clones != null && isWorthCloning(status)) ? clones.tryClone(parent, file) : null;
-        if (clones != null && clone != null) {
-            clones.defer(new FileDigester.Source(path, metadata, clone, sizeBytes, sparse));
+        var source = new FileDigester.Source(path, metadata, file, sizeBytes, sparse);
+        if (!isWorthCloning(status) || !clones.tryClone(parent, source, paused)) {
+            digester.read(source, null, previous, manifest);
+        } else if (paused) {
             manifest.write(ManifestEntry.ofSegment(path, metadata, PageDigests.EMPTY, sparse));
         } else {
-            digester.read(
-                    new FileDigester.Source(path, metadata, file, sizeBytes, sparse),
-                    previous,
-                    manifest);
+            clones.complete(path, previous, manifest);
         }
     }
 
     /** Returns true if the pre-copy can leave a busy file to the final pass. */
-    private boolean willBeCloned(OpenDirectory parent, OpenFile file, FileStatus status)
+    private boolean willBeCloned(
+            OpenDirectory parent, EntryPath path, OpenFile file, FileStatus status)
             throws IOException {
         if (!isWorthCloning(status) || busy.isFull()) {
             return false;
         }
+        cloningWorks |= clones.hasKept(path);
         if (!cloningWorks) {
             // The trial blocks the writers of the file while it has dirty pages to write.
             file.writeBack();

@@ -19,6 +19,7 @@ public sealed class Descriptor implements AutoCloseable
     static final int AT_FDCWD = -100;
     static final int AT_SYMLINK_NOFOLLOW = 0x100;
     static final int O_RDWR = 02;
+    static final int O_EXCL = 0200;
     static final int O_CREAT_EXCL = 0300;
     static final int O_NONBLOCK = 04000;
     static final int O_DIRECTORY = ARM64 ? 040000 : 0200000;

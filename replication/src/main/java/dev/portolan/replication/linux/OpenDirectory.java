@@ -168,14 +168,14 @@ public final class OpenDirectory extends Descriptor {
 
     /**
      * Returns a reflink of a file of the same file system, or null if that is not possible. The
-     * clone has no name, and disappears when it is closed or the machine restarts.
+     * clone can never get a name, and disappears when it is closed or the machine restarts.
      */
     public @Nullable OpenFile cloneAnonymously(OpenFile source) throws IOException {
         long result =
                 SystemCall.OPENAT.call(
                         fd,
                         Scratch.current().text(0, "."),
-                        O_TMPFILE | O_RDWR | O_CLOEXEC,
+                        O_TMPFILE | O_EXCL | O_RDWR | O_CLOEXEC,
                         0600,
                         0);
         if (result < 0) {

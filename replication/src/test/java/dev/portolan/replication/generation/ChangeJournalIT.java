@@ -60,6 +60,9 @@ class ChangeJournalIT {
         try (var heap = StoreBudget.of(directory).heap().open(StoreFixture.GROUP.namespace());
                 var journal = new ChangeJournal(Set.of("data"), heap);
                 var digester = new FileDigester(fixture.store.pages());
+                var clones =
+                        new FileClones(
+                                new KeptClones(heap), Map.of("data", fixture.volume), 1, digester);
                 var manifest =
                         new ManifestWriter(Files.createFile(directory.resolve("manifest")), heap)) {
             journal.restart(Map.of("data", fixture.volume));
@@ -71,12 +74,13 @@ class ChangeJournalIT {
                             false));
             ScanResult preCopy =
                     new VolumeScanner(
-                                    new VolumeScanner.Tools(digester, new BusyFiles(), heap),
+                                    new VolumeScanner.Tools(
+                                            digester, new BusyFiles(), clones, heap),
                                     ManifestReader.open(Optional.empty()),
                                     new ChangeStamps(heap),
                                     manifest,
                                     ChangedPaths.all(Set.of("data")),
-                                    null)
+                                    /* paused= */ false)
                             .scan(Map.of("data", fixture.volume), directory.resolve("manifest"));
             manifest.endEntries();
             shell(fixture.volume, "echo 2 > a/b/changed; rm a/deleted; touch new");

@@ -2,14 +2,13 @@ package dev.portolan.replication.generation;
 
 import static dev.portolan.replication.generation.StoreFixture.MIB;
 import static dev.portolan.replication.generation.StoreFixture.awaitSettled;
+import static dev.portolan.replication.generation.StoreFixture.bytesRead;
 import static dev.portolan.replication.generation.StoreFixture.flipByte;
 import static dev.portolan.replication.generation.StoreFixture.randomBytes;
 import static dev.portolan.replication.generation.StoreFixture.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,14 +144,9 @@ class SnapshotChangesIT {
 
     @Test
     void withReflinksThePauseReadsNoLargeFileAndLaterWritesStayOut() throws IOException {
-        StoreFixture.assumeMountPrivileges();
-        ExternalPrograms.require("mkfs.xfs");
-        assumeTrue(Files.readString(Path.of("/proc/filesystems")).contains("xfs"), "needs XFS");
-        shell(
-                directory,
-                "truncate -s 320M image; mkfs.xfs -q -m reflink=1 image; mount -o loop image"
-                        + " volume");
-        try {
+        try (var _ =
+                LoopFileSystem.mount(
+                        LoopFileSystem.Kind.XFS, directory.resolve("image"), fixture.volume)) {
             Path file = Files.write(fixture.volume.resolve("db"), randomBytes(16 * MIB + 5, 1));
             shell(fixture.volume, "truncate -s 9M sparse; echo x >> sparse");
             var readInPause = new AtomicLong();
@@ -171,13 +165,6 @@ class SnapshotChangesIT {
             assertThat(Files.mismatch(fixture.restored.resolve("db"), file)).isEqualTo(-1);
             fixture.snapshot();
             fixture.assertComesBackFrom(fixture.store);
-        } finally {
-            shell(directory, "umount volume");
         }
-    }
-
-    private static long bytesRead() throws IOException {
-        String line = Files.readAllLines(Path.of("/proc/thread-self/io")).getFirst();
-        return Long.parseLong(line.substring("rchar: ".length()));
     }
 }

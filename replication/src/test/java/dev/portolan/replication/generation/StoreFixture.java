@@ -58,6 +58,10 @@ public final class StoreFixture {
         }
     }
 
+    void skipNumbers(int count) {
+        number += count;
+    }
+
     /** A step of a test that uses files. */
     interface FileAction {
         void run() throws IOException;
@@ -108,6 +112,12 @@ public final class StoreFixture {
                 new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         assertThat(process.onExit().join().exitValue()).as(output).isZero();
         return output.strip();
+    }
+
+    /** Returns the bytes that this thread has read. */
+    static long bytesRead() throws IOException {
+        String line = Files.readAllLines(Path.of("/proc/thread-self/io")).getFirst();
+        return Long.parseLong(line.substring("rchar: ".length()));
     }
 
     static boolean isRoot() {
