@@ -9,10 +9,13 @@ import dev.portolan.model.volume.ProtectedApplication;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import java.util.concurrent.Callable;
                         + " per volume group and epoch. Needs kubectl.")
 final class DrFetchCommand implements Callable<Integer> {
 
+    @Spec private CommandSpec spec;
     @ParentCommand private DrCommand dr;
     @Mixin private ApplicationSelection selection;
 
@@ -70,6 +74,7 @@ final class DrFetchCommand implements Callable<Integer> {
         memberContext.ifPresent(context -> kubectl.add("--context=" + context));
         var fetcher = new DivergenceFetcher(kubectl, Files.createDirectories(directory));
         OutputOptions output = dr.output();
+        PrintWriter err = spec.commandLine().getErr();
         List<String> files = new ArrayList<>();
         for (ProtectedApplication application : applications) {
             for (Divergence.Located kept : application.status().divergences()) {
@@ -86,7 +91,9 @@ final class DrFetchCommand implements Callable<Integer> {
                                                     + " member: ")
                                     + ProtectionReport.describe(kept));
                     if (pod.isPresent()) {
-                        files.add(fetcher.fetch(pod.get(), application, kept).toString());
+                        var progress =
+                                new DownloadProgress(err::println, kept.bytes(), System::nanoTime);
+                        files.add(fetcher.fetch(pod.get(), application, kept, progress).toString());
                         output.progress("wrote " + files.getLast());
                     }
                 }

@@ -9,12 +9,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
  * The program that {@link DivergenceFetcher} runs in a volume agent's container, whose image has no
@@ -22,14 +21,15 @@ import java.security.MessageDigest;
  * SHA-256.
  */
 public final class DivergenceArchive {
-    static final int DIGEST_BYTES = 32;
+    private static final int DIGEST_BYTES = 32;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private DivergenceArchive() {}
 
     /** Takes the directory as its only argument. */
     public static void main(String[] arguments) {
         try (var out =
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16)) {
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             write(Path.of(arguments[0]), out);
         } catch (IOException e) {
             System.err.println(e.getMessage());
@@ -44,25 +44,24 @@ public final class DivergenceArchive {
     }
 
     /**
-     * Checks a file that holds the program's output, and cuts the digest off. Returns false if it
-     * is incomplete.
+     * Copies the program's output without the digest, and returns false if it is incomplete.
+     *
+     * @param progress receives the number of bytes so far
      */
-    static boolean verifyAndTrim(Path file) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            long archiveBytes = channel.size() - DIGEST_BYTES;
-            if (archiveBytes < 0) {
-                return false;
-            }
-            InputStream in = Channels.newInputStream(channel);
-            MessageDigest digest = PageDigest.newSha256();
-            while (channel.position() < archiveBytes) {
-                digest.update(
-                        in.readNBytes((int) Math.min(1 << 20, archiveBytes - channel.position())));
-            }
-            boolean complete = MessageDigest.isEqual(digest.digest(), in.readNBytes(DIGEST_BYTES));
-            channel.truncate(archiveBytes).force(true);
-            return complete;
+    static boolean receive(InputStream in, OutputStream out, LongConsumer progress)
+            throws IOException {
+        MessageDigest digest = PageDigest.newSha256();
+        // The buffer starts with the newest bytes, which are the digest if nothing follows.
+        byte[] buffer = Arrays.copyOf(in.readNBytes(DIGEST_BYTES), DIGEST_BYTES + BUFFER_BYTES);
+        long total = 0;
+        int count;
+        while ((count = in.read(buffer, DIGEST_BYTES, BUFFER_BYTES)) >= 0) {
+            digest.update(buffer, 0, count);
+            out.write(buffer, 0, count);
+            System.arraycopy(buffer, count, buffer, 0, DIGEST_BYTES);
+            total += count;
+            progress.accept(total);
         }
+        return MessageDigest.isEqual(digest.digest(), Arrays.copyOf(buffer, DIGEST_BYTES));
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.cli.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.util.concurrent.Futures;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.object.ObjectFields;
@@ -10,6 +11,7 @@ import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.replication.linux.Descriptor;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +22,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -32,6 +36,11 @@ import java.util.stream.Collectors;
 public final class DivergenceFetcher {
     private static final int MAX_ERROR_BYTES = 2048;
     private static final Pattern POD_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
+
+    @FunctionalInterface
+    private interface OutputReader<T> {
+        T read(InputStream output) throws IOException;
+    }
 
     private final List<String> kubectl;
     private final Path directory;
@@ -51,24 +60,20 @@ public final class DivergenceFetcher {
      */
     public Optional<String> findAgent(Divergence.Located kept)
             throws IOException, InterruptedException {
-        Path listing =
+        byte[] listing =
                 run(
                         List.of(
                                 "get",
                                 "pods",
                                 "--selector=app.kubernetes.io/name=portolan-volumes",
-                                "--output=json"));
-        List<JsonNode> agents;
-        try {
-            agents =
-                    Document.parse(Files.readAllBytes(listing)).items("items").stream()
-                            .filter(pod ->
-                                    ObjectFields.strings(pod.at("/spec/containers/0/args"))
-                                            .contains("--member=" + kept.member()))
-                            .toList();
-        } finally {
-            Files.delete(listing);
-        }
+                                "--output=json"),
+                        InputStream::readAllBytes);
+        List<JsonNode> agents =
+                Document.parse(listing).items("items").stream()
+                        .filter(pod ->
+                                ObjectFields.strings(pod.at("/spec/containers/0/args"))
+                                        .contains("--member=" + kept.member()))
+                        .toList();
         if (agents.isEmpty()) {
             return Optional.empty();
         }
@@ -89,9 +94,16 @@ public final class DivergenceFetcher {
     }
 
     /**
-     * Stores a divergence as a new tar file that only the caller can read, and returns that file.
+     * Stores a divergence as a new tar file that only the caller can read, and returns that file. A
+     * failure, or a signal that ends the process, leaves no file.
+     *
+     * @param progress receives the number of bytes so far
      */
-    public Path fetch(String pod, ProtectedApplication application, Divergence.Located kept)
+    public Path fetch(
+            String pod,
+            ProtectedApplication application,
+            Divergence.Located kept,
+            LongConsumer progress)
             throws IOException, InterruptedException {
         String group = application.namespace() + "_" + application.name() + "_" + kept.group();
         if (!group.matches("[a-z0-9][a-z0-9._-]*")) {
@@ -104,75 +116,82 @@ public final class DivergenceFetcher {
                     target + " exists already; move it, or choose another --output-dir");
         }
         // The program shares the agent's memory limit, so it gets a small heap.
-        Path partial =
-                run(
-                        List.of(
-                                "exec",
-                                pod,
-                                "--container=agent",
-                                "--",
-                                "/opt/java/bin/java",
-                                "-Xms8m",
-                                "-Xmx128m",
-                                "-XX:TieredStopAtLevel=1",
-                                "-Xlog:disable",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-cp",
-                                "/opt/portolan/portolan.jar",
-                                DivergenceArchive.class.getName(),
-                                "/var/lib/portolan-volumes/"
-                                        + group
-                                        + "/divergence-e"
-                                        + kept.epoch()
-                                        + "/content"));
-        try {
-            if (!DivergenceArchive.verifyAndTrim(partial)) {
+        List<String> arguments =
+                List.of(
+                        "exec",
+                        pod,
+                        "--container=agent",
+                        "--",
+                        "/opt/java/bin/java",
+                        "-Xms8m",
+                        "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xlog:disable",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        "/opt/portolan/portolan.jar",
+                        DivergenceArchive.class.getName(),
+                        "/var/lib/portolan-volumes/"
+                                + group
+                                + "/divergence-e"
+                                + kept.epoch()
+                                + "/content");
+        Path partial = Files.createTempFile(directory, "portolan-fetch-", ".partial");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> discardAtExit(partial)));
+        try (var out = new FileOutputStream(partial.toFile())) {
+            if (!run(arguments, in -> DivergenceArchive.receive(in, out, progress))) {
                 throw new ClientException(
                         "the archive from " + kept.member() + " arrived incomplete; try again");
             }
+            out.getFD().sync();
             return Files.move(partial, target);
+        } catch (IOException e) {
+            throw new ClientException("cannot store " + target + ": " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(partial);
         }
     }
 
-    /** Runs kubectl, and returns a temporary file with its output. */
-    private Path run(List<String> arguments) throws IOException, InterruptedException {
+    private static void discardAtExit(Path partial) {
+        if (partial.toFile().delete()) {
+            System.err.println("interrupted; the incomplete archive is deleted");
+        }
+    }
+
+    /** Runs kubectl, and returns what the reader makes of its output. */
+    private <T> T run(List<String> arguments, OutputReader<T> reader)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(kubectl);
         command.add("--namespace=" + Namespace.SYSTEM);
         command.addAll(arguments);
-        Path output = Files.createTempFile(directory, "portolan-fetch-", ".partial");
-        boolean succeeded = false;
-        try {
-            Process process =
-                    start(
-                            new ProcessBuilder(command)
-                                    .redirectOutput(output.toFile())
-                                    .redirectInput(ProcessBuilder.Redirect.INHERIT));
-            try (InputStream errors = process.getErrorStream()) {
-                String message =
-                        new String(errors.readNBytes(MAX_ERROR_BYTES), StandardCharsets.ISO_8859_1);
-                errors.transferTo(OutputStream.nullOutputStream());
-                succeeded = process.waitFor() == 0;
-                if (!succeeded) {
-                    throw new ClientException(
-                            "kubectl "
-                                    + arguments.getFirst()
-                                    + " failed: "
-                                    + message.lines()
-                                            .filter(line -> !line.startsWith("NOTE: Picked up"))
-                                            .map(line ->
-                                                    Descriptor.printable(line.replace('"', '\'')))
-                                            .collect(Collectors.joining("; ")));
-                }
-            } finally {
-                process.destroy();
+        Process process =
+                start(new ProcessBuilder(command).redirectInput(ProcessBuilder.Redirect.INHERIT));
+        var errors = new FutureTask<>(() -> readErrors(process));
+        Thread.ofPlatform().daemon().name("kubectl-errors").start(errors);
+        try (InputStream output = process.getInputStream()) {
+            T result = reader.read(output);
+            if (process.waitFor() != 0) {
+                throw new ClientException(
+                        "kubectl "
+                                + arguments.getFirst()
+                                + " failed: "
+                                + Futures.getUnchecked(errors));
             }
-            return output;
+            return result;
         } finally {
-            if (!succeeded) {
-                Files.delete(output);
-            }
+            process.destroy();
+        }
+    }
+
+    private static String readErrors(Process process) throws IOException {
+        try (InputStream errors = process.getErrorStream()) {
+            var message =
+                    new String(errors.readNBytes(MAX_ERROR_BYTES), StandardCharsets.ISO_8859_1);
+            errors.transferTo(OutputStream.nullOutputStream());
+            return message.lines()
+                    .filter(line -> !line.startsWith("NOTE: Picked up"))
+                    .map(line -> Descriptor.printable(line.replace('"', '\'')))
+                    .collect(Collectors.joining("; "));
         }
     }
 

@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Tests {@code portolan dr fetch} with a script in place of kubectl, and with the real tar. */
@@ -45,7 +47,7 @@ class DivergenceFetcherIT {
             DivergenceArchive.write(root.resolve("content"), out);
         }
 
-        Path archive = fetcher("cat stream").fetch("agent", ORDERS, kept("data"));
+        Path archive = fetcher("cat stream").fetch("agent", ORDERS, kept("data"), _ -> {});
 
         assertThat(archive).hasFileName("shop_orders_data-e4.tar");
         sh(
@@ -53,20 +55,66 @@ class DivergenceFetcherIT {
                         + " -xf "
                         + archive
                         + " -C out && diff -r --no-dereference content out");
-        assertThatThrownBy(() -> fetcher("cat stream").fetch("agent", ORDERS, kept("data")))
+        assertThatThrownBy(
+                        () -> fetcher("cat stream").fetch("agent", ORDERS, kept("data"), _ -> {}))
                 .hasMessageContaining("exists already");
-        assertThatThrownBy(() -> fetcher("head -c -512 stream").fetch("agent", ORDERS, kept("cut")))
+        assertThatThrownBy(() ->
+                        fetcher("head -c -512 stream").fetch("agent", ORDERS, kept("cut"), _ -> {}))
                 .hasMessageContaining("incomplete");
         assertThat(root).isDirectoryNotContaining("glob:**{.partial,cut-e4.tar}");
     }
 
     @Test
+    void holesAreNeitherSentNorUnpacked() throws Exception {
+        Path data = Files.createDirectories(root.resolve("content/data"));
+        // The header has room for 4 extents, and each further block for 21.
+        for (int extents : new int[] {0, 1, 3, 4, 5, 24, 25, 26, 60}) {
+            for (int tail : new int[] {0, 70_001}) {
+                Path path = data.resolve("n".repeat(100) + extents + "-" + tail);
+                try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+                    for (int extent = 0; extent < extents; extent++) {
+                        file.seek((extent << 17) + tail);
+                        file.writeBytes("extent " + extent);
+                    }
+                    file.setLength(file.length() + tail);
+                }
+            }
+        }
+        sh("truncate -s 9G content/huge && printf end >>content/huge");
+        try (OutputStream out = Files.newOutputStream(root.resolve("stream"))) {
+            DivergenceArchive.write(root.resolve("content"), out);
+        }
+        List<Long> progress = new ArrayList<>();
+
+        Path archive = fetcher("cat stream").fetch("agent", ORDERS, kept("data"), progress::add);
+
+        assertThat(progress).isSorted().hasSizeGreaterThan(1).endsWith(Files.size(archive));
+        assertThat(Files.size(archive)).isLessThan(4 << 20);
+        sh(
+                """
+                mkdir out && %s -xf %s -C out && diff -r content/data out/data
+                test $(du -sk out | cut -f1) -lt 4096
+                test "$(tail -c +%d out/huge)" = end
+                """
+                        .formatted(ExternalPrograms.require("tar"), archive, (9L << 30) + 1));
+    }
+
+    @Test
+    void aFloodOfErrorsDoesNotBlockTheDownload() {
+        assertThatThrownBy(() ->
+                        fetcher("echo part; head -c 300000 /dev/zero >&2; exit 1")
+                                .fetch("agent", ORDERS, kept("data"), _ -> {}))
+                .hasMessageStartingWith("kubectl exec failed");
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
     void textFromTheMemberNamesNoFileAndIsEscaped() {
-        assertThatThrownBy(() -> fetcher("true").fetch("agent", ORDERS, kept("x/../../y")))
+        assertThatThrownBy(() -> fetcher("true").fetch("agent", ORDERS, kept("x/../../y"), _ -> {}))
                 .hasMessageContaining("is not the name of a volume group");
         assertThatThrownBy(() ->
                         fetcher("printf '\\033[2Jdenied' >&2; exit 1")
-                                .fetch("agent", ORDERS, kept("data")))
+                                .fetch("agent", ORDERS, kept("data"), _ -> {}))
                 .hasMessage("kubectl exec failed: \\x1b[2Jdenied");
     }
 

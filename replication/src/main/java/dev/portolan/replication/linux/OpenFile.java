@@ -14,6 +14,7 @@ public final class OpenFile extends Descriptor {
 
     private static final int SEEK_END = 2;
     private static final int SEEK_DATA = 3;
+    private static final int SEEK_HOLE = 4;
     private static final int SYNC_FILE_RANGE_WRITE = 2;
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
     private static final long FS_IOC_FIEMAP = 0xc020660bL;
@@ -23,6 +24,7 @@ public final class OpenFile extends Descriptor {
     private static final int FIEMAP_BYTES = 32;
     private static final int EXTENT_BYTES = 56;
     private static final int EXTENTS_PER_CALL = (Scratch.DATA_BYTES - FIEMAP_BYTES) / EXTENT_BYTES;
+    private static final int POSIX_FADV_DONTNEED = 4;
 
     OpenFile(int fd, String path) {
         super(fd, path);
@@ -119,6 +121,11 @@ public final class OpenFile extends Descriptor {
         return result < 0 ? -1 : scratch.data.getInt(20);
     }
 
+    /** Returns the end of the data at {@code offset}: the start of a hole, or the file's size. */
+    public long nextHole(long offset) throws IOException {
+        return check("seek in", SystemCall.LSEEK64.call(fd, offset, SEEK_HOLE));
+    }
+
     public void resize(long sizeBytes) throws IOException {
         check("resize", SystemCall.FTRUNCATE64.call(fd, sizeBytes));
     }
@@ -126,6 +133,11 @@ public final class OpenFile extends Descriptor {
     /** Starts writing the dirty pages, so that a later {@link #sync} is short. */
     public void startWriteback() throws IOException {
         check("write back", SystemCall.SYNC_FILE_RANGE.call(fd, 0, 0, SYNC_FILE_RANGE_WRITE, 0));
+    }
+
+    /** Starts writing the dirty pages, and drops the clean ones from the cache. Only a hint. */
+    public void releaseCache() {
+        var _ = SystemCall.POSIX_FADVISE.call(fd, 0, 0, POSIX_FADV_DONTNEED, 0);
     }
 
     /** Writes the dirty pages and waits for them. This write-protects their memory mappings. */

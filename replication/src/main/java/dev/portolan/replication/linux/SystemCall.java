@@ -35,6 +35,7 @@ enum SystemCall {
     FTRUNCATE64,
     IOCTL,
     SYNC_FILE_RANGE,
+    POSIX_FADVISE,
     FSYNC,
     SYNCFS,
     MKDIRAT,
