@@ -405,20 +405,15 @@ public final class GenerationStore {
      * Verifies a generation and durably replaces the content of its volumes. A damaged generation
      * is quarantined, and the volumes stay as they are. Safe to repeat after an interruption.
      *
+     * <p>If the volumes are empty, they have nothing to lose, and are written during the check. A
+     * failure empties them again. Nothing may use them until this method has returned.
+     *
      * @param volumes the volumes' paths, by claim name
      */
     public void restore(GenerationManifest manifest, Map<String, Path> volumes) {
         Optional<GenerationManifest> pinned = catalog.pin(manifest::equals);
         try {
-            verifyOrQuarantine(manifest);
-            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
-                VolumeRestorer.checkTargets(entries, volumes);
-            }
-            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest));
-                    PageReader reader = pages.reader();
-                    var restorer = new VolumeRestorer(reader, skipOwners)) {
-                restorer.restore(entries, volumes);
-            }
+            verifyAndWrite(manifest, volumes);
         } catch (IOException | IllegalArgumentException e) {
             throw new ReplicationException("cannot restore " + manifest.id() + " of " + group, e);
         } finally {
@@ -426,13 +421,38 @@ public final class GenerationStore {
         }
     }
 
-    private void verifyOrQuarantine(GenerationManifest manifest) throws IOException {
-        try {
-            maintenance.verify(manifest);
+    private void verifyAndWrite(GenerationManifest manifest, Map<String, Path> volumes)
+            throws IOException {
+        try (PageReader reader = pages.reader();
+                var restorer = new VolumeRestorer(reader, skipOwners)) {
+            maintenance.verifyManifest(manifest);
+            Map<String, Path> targets;
+            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+                targets = VolumeRestorer.checkTargets(entries, volumes);
+            }
+            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+                if (targets.values().stream()
+                        .allMatch(path -> Files.isReadable(path) && isEmpty(path))) {
+                    long lossCount = pages.lossCount();
+                    restorer.restoreDuring(
+                            () -> verifyUnrepaired(manifest, lossCount), entries, targets);
+                } else {
+                    maintenance.verify(manifest);
+                    restorer.restore(entries, targets);
+                }
+            }
         } catch (DamagedGenerationException e) {
             catalog.quarantine(manifest, String.valueOf(e.getMessage()));
             maintenance.quarantineIncomplete();
             throw e;
+        }
+    }
+
+    /** Also fails if a page was lost: it may have been restored, and repaired before its check. */
+    private void verifyUnrepaired(GenerationManifest manifest, long lossCount) throws IOException {
+        maintenance.verify(manifest);
+        if (pages.lossCount() != lossCount) {
+            throw new IOException("the store lost a page during the restore; try again");
         }
     }
 

@@ -71,7 +71,7 @@ final class StoreMaintenance {
         }
     }
 
-    private void verifyManifest(GenerationManifest manifest) throws IOException {
+    void verifyManifest(GenerationManifest manifest) throws IOException {
         byte[] checksum = ManifestReader.verifyChecksum(catalog.file(manifest.id()));
         if (!HexFormat.of().formatHex(checksum).equals(manifest.digest())) {
             throw new DamagedGenerationException("the manifest was replaced");

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ import java.util.Set;
  */
 final class VolumeRestorer implements AutoCloseable {
     private static final int BLOCK_BYTES = 4096;
+
+    /** A large file goes to the disk in steps of this size, and leaves the page cache. */
+    private static final int WRITE_BEHIND_BYTES = 4 << 20;
 
     /** A directory whose metadata is applied after its entries, which would change or obey it. */
     private record Unfinished(OpenDirectory directory, FileMetadata metadata) {}
@@ -51,11 +55,21 @@ final class VolumeRestorer implements AutoCloseable {
         private final boolean sparse;
         private PageDigests lastSegment = PageDigests.EMPTY;
         private long nextPage;
+        private int dirtyBytes;
 
         Output(OpenFile file, FileMetadata metadata, boolean sparse) {
             this.file = file;
             this.metadata = metadata;
             this.sparse = sparse;
+        }
+
+        void write(ByteBuffer bytes, long offset) throws IOException {
+            dirtyBytes += bytes.remaining();
+            file.write(bytes, offset);
+            if (dirtyBytes >= WRITE_BEHIND_BYTES) {
+                file.releaseCache();
+                dirtyBytes = 0;
+            }
         }
     }
 
@@ -74,14 +88,16 @@ final class VolumeRestorer implements AutoCloseable {
         return claims;
     }
 
-    /** Checks that every volume of a generation has a place among the volumes, by claim name. */
-    static void checkTargets(ManifestReader manifest, Map<String, Path> volumes)
+    /** Returns the volumes that a generation has, by claim name, and checks that each fits. */
+    static Map<String, Path> checkTargets(ManifestReader manifest, Map<String, Path> volumes)
             throws IOException {
+        Map<String, Path> targets = new HashMap<>();
         while (manifest.next()) {
             if (manifest.path().depth() == 0) {
-                checkTarget(manifest.entry(), volumes);
+                targets.put(manifest.path().name(), checkTarget(manifest.entry(), volumes));
             }
         }
+        return targets;
     }
 
     /** Replaces the content of the volumes that the generation has. */
@@ -100,6 +116,47 @@ final class VolumeRestorer implements AutoCloseable {
         }
         finishBelow(0);
         syncer.flush();
+    }
+
+    /**
+     * Restores into empty file systems while a check of the pages runs on another thread. If either
+     * fails, the volumes are emptied again.
+     */
+    void restoreDuring(ParallelTasks.Task check, ManifestReader manifest, Map<String, Path> volumes)
+            throws IOException {
+        Map<Path, FileMetadata> roots = new HashMap<>();
+        for (Path volume : volumes.values()) {
+            try (Inode root = Inode.ofTrusted(volume)) {
+                roots.put(volume, FileMetadata.read(root, root.status()));
+            }
+        }
+        try (var tasks = new ParallelTasks()) {
+            tasks.start(check);
+            try {
+                restore(manifest, volumes);
+            } finally {
+                tasks.awaitAll(); // Damage takes precedence over a failure to write.
+            }
+        } catch (IOException | RuntimeException e) {
+            try {
+                undo(roots);
+            } catch (IOException failure) {
+                e.addSuppressed(failure);
+            }
+            throw e;
+        }
+    }
+
+    private void undo(Map<Path, FileMetadata> roots) throws IOException {
+        close(); // On NFS, an open file keeps its directory from being deleted.
+        for (var before : roots.entrySet()) {
+            try (Inode root = Inode.ofTrusted(before.getKey())) {
+                empty(root);
+                FileMetadata metadata = before.getValue();
+                FileStatus now = root.status();
+                metadata.applyTo(root, now.uid() == metadata.uid() && now.gid() == metadata.gid());
+            }
+        }
     }
 
     /**
@@ -167,15 +224,19 @@ final class VolumeRestorer implements AutoCloseable {
                 output = new Output(root.openForWriting(), entry.metadata(), false);
                 return;
             }
-            root.setPermissions(0700);
-            // New files would inherit a default ACL that the volume had before.
-            for (String name : FileMetadata.portableAttributes(root).keySet()) {
-                root.removeExtendedAttribute(name);
-            }
-            try (OpenDirectory directory = root.openDirectory()) {
-                deleteContents(directory, 0);
-            }
+            empty(root);
             parents.addLast(new Unfinished(root.openDirectory(), entry.metadata()));
+        }
+    }
+
+    private static void empty(Inode root) throws IOException {
+        root.setPermissions(0700);
+        // New files would inherit a default ACL that the volume had before.
+        for (String name : FileMetadata.portableAttributes(root).keySet()) {
+            root.removeExtendedAttribute(name);
+        }
+        try (OpenDirectory directory = root.openDirectory()) {
+            deleteContents(directory, 0);
         }
     }
 
@@ -263,7 +324,7 @@ final class VolumeRestorer implements AutoCloseable {
             for (int start = 0; start < bytes.limit(); start += step) {
                 ByteBuffer block = bytes.slice(start, Math.min(step, bytes.limit() - start));
                 if (!out.sparse || !PageDigest.hasOnlyZeros(block)) {
-                    out.file.write(block, page * PageDigest.PAGE_BYTES + start);
+                    out.write(block, page * PageDigest.PAGE_BYTES + start);
                 }
             }
         }
@@ -272,7 +333,7 @@ final class VolumeRestorer implements AutoCloseable {
     /** Fills the pages up to {@code endPage}, unless the file has holes. */
     private static void writeZeros(Output out, long endPage) throws IOException {
         for (long page = out.nextPage; !out.sparse && page < endPage; page++) {
-            out.file.write(
+            out.write(
                     PageDigest.zeros(out.lastSegment.lengthOfPage(page)),
                     page * PageDigest.PAGE_BYTES);
         }

@@ -26,6 +26,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,6 +68,21 @@ class GenerationStoreTest {
         assertThat(fixture.store.all()).containsExactly(first);
         fixture.restoreFrom(fixture.store);
         assertThat(fixture.restored.resolve("db")).hasBinaryContent(randomBytes(MIB, 1));
+    }
+
+    @Test
+    void aDamagedGenerationLeavesAnEmptyVolumeAsItWas() throws IOException {
+        write(1);
+        flipByte(packs(fixture.root).getLast(), 70_000);
+        var mode = PosixFilePermissions.fromString("rwxrwx--x");
+        Files.setPosixFilePermissions(fixture.restored, mode);
+
+        assertThatThrownBy(() -> fixture.restoreFrom(fixture.store))
+                .hasMessageContaining("page 4 of data/db is missing or does not match its digest");
+
+        assertThat(fixture.restored).isEmptyDirectory();
+        assertThat(Files.getPosixFilePermissions(fixture.restored)).isEqualTo(mode);
+        assertThat(fixture.store.all()).isEmpty();
     }
 
     @Test
