@@ -232,6 +232,10 @@ final class GroupAgent {
         }
     }
 
+    boolean usesExternalStorage() {
+        return desired().map(this::engineOf).filter(externalEngine::equals).isPresent();
+    }
+
     private ReplicationEngine engineOf(VolumeGroup volumeGroup) {
         return volumeGroup.spec().mover().externalStorage().isPresent()
                 ? externalEngine

@@ -108,7 +108,7 @@ final class HostedGroup implements AutoCloseable {
         Collection<Path> volumes = List.of();
         try {
             EpochLedger ledger = agent.ledger();
-            if (ledger.isWriter()) {
+            if (ledger.isWriter() && !agent.usesExternalStorage()) {
                 Map<String, String> claims = Maps.toMap(ledger.claims(), claim -> claim);
                 volumes =
                         environment

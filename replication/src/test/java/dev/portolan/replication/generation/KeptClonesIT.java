@@ -161,7 +161,7 @@ class KeptClonesIT {
         run("xfs_io db -c 'pwrite 0 12m'");
         run(
                 "for ((i = 1; i < 3072; i += 2)); do echo reflink db 60m $((i * 4))k 4k; done |"
-                    + " xfs_io db");
+                        + " xfs_io db");
         fixture.snapshot();
         flipByte(file, 11L * MIB);
         assertThat(snapshotAndCountBytes()).isLessThan(DATA_BYTES / 2);
