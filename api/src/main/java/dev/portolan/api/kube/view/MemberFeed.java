@@ -34,8 +34,8 @@ final class MemberFeed {
     /** The time after its start during which requests wait for a feed's first page. */
     private static final Duration FIRST_PAGE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The same for the rest of its first list. */
-    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(15);
+    /** The same for the rest of its first list. It is below the CLI's timeout of 15 seconds. */
+    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(8);
 
     /**
      * Listed objects reach watchers in batches, because a watcher's queue is bounded by their
