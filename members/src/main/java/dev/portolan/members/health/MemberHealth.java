@@ -43,6 +43,10 @@ public record MemberHealth(
         return ready.isEmpty() && liveness == ProbeLiveness.ANSWERING;
     }
 
+    public boolean hasFailedProbe() {
+        return liveness == ProbeLiveness.NONE || liveness == ProbeLiveness.REFUSING;
+    }
+
     public static MemberHealth of(
             boolean ready, String reason, String message, ProbeLiveness liveness) {
         return new MemberHealth(

@@ -88,6 +88,12 @@ final class DerivedObjects {
                 LatencyPeer.of(cluster));
     }
 
+    /** Returns the part of {@link #fieldsOf} that other members read if nothing is exported. */
+    static List<Object> addressesOf(FederationSnapshot.Member member) {
+        return List.of(
+                LatencyPeer.of(member.cluster()), member.cluster().managedGatewayAddresses());
+    }
+
     static boolean wantsProfiles(FederationSnapshot.Member member) {
         Document content = member.object().content();
         return content.has("metadata", "annotations", MemberInventoryPlan.COPY_ANNOTATION);

@@ -1,6 +1,6 @@
 package dev.portolan.propagation.copies;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -34,6 +34,7 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
     private final LeaderContext leader;
     private final Function<ClusterName, ApiCatalog> catalogs;
     private final PeersConfigMap peers;
+    private final Set<ClusterName> profileReaders = ConcurrentHashMap.newKeySet();
     private final Map<ClusterName, DerivedObjects> members = new ConcurrentHashMap<>();
 
     public DerivedObjectsReconciler(
@@ -56,22 +57,42 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
     }
 
     private Set<ClusterName> affectedBy(FederationChange change) {
+        for (ClusterName name : change.members()) {
+            if (change.after()
+                    .members()
+                    .find(name)
+                    .filter(DerivedObjects::wantsProfiles)
+                    .isPresent()) {
+                profileReaders.add(name);
+            } else {
+                profileReaders.remove(name);
+            }
+        }
         if (affectsAllMembers(change)) {
             return leader.views().all().keySet();
         }
-        return change.objects().stream().anyMatch(DerivedObjectsReconciler::isInventory)
-                ? Maps.filterValues(change.after().members(), DerivedObjects::wantsProfiles)
-                        .keySet()
-                : Set.of();
+        Set<ClusterName> readers =
+                change.objects().stream().anyMatch(DerivedObjectsReconciler::isInventory)
+                        ? profileReaders
+                        : Set.of();
+        return Sets.union(
+                readers,
+                Sets.filter(
+                        change.members(),
+                        member -> change.changes(member, DerivedObjects::fieldsOf)));
     }
 
     private static boolean affectsAllMembers(FederationChange change) {
+        Function<FederationSnapshot.Member, ?> sharedFields =
+                change.after().services().exported().isEmpty()
+                        ? DerivedObjects::addressesOf
+                        : DerivedObjects::fieldsOf;
         return !change.services().isEmpty()
                 || change.objects().contains(AgentObjects.REVOCATIONS)
                 || change.objects().stream()
                         .anyMatch(key -> GatewayCertificates.memberOf(key).isPresent())
                 || change.members().stream()
-                        .anyMatch(member -> change.changes(member, DerivedObjects::fieldsOf))
+                        .anyMatch(member -> change.changes(member, sharedFields))
                 || change.desired().stream().anyMatch(DerivedObjectsReconciler::isInventory);
     }
 

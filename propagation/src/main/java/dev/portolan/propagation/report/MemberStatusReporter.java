@@ -51,6 +51,9 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
     private final SkippedObjectReporter setAside;
     private final Map<ClusterName, Instant> lastWrites = new ConcurrentHashMap<>();
 
+    /** The members that are not Ready. Their condition Serving depends on all others. */
+    private final Set<ClusterName> unready = ConcurrentHashMap.newKeySet();
+
     public MemberStatusReporter(LeaderContext leader) {
         this.leader = leader;
         setAside = leader.newSkippedObjectReporter(LOG);
@@ -74,20 +77,20 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
             }
         }
         if (!change.members().isEmpty()) {
-            enqueueUnready(enqueue);
+            unready.forEach(enqueue);
         }
     }
 
     private void onViewChanged(ViewChange change, Consumer<ClusterName> enqueue) {
         enqueue.accept(change.member());
-        if (change.changes(MemberView::health) || change.changes(MemberView::agentReport)) {
-            enqueueUnready(enqueue);
+        if (change.after().health().ready().orElse(true)) {
+            unready.remove(change.member());
+        } else {
+            unready.add(change.member());
         }
-    }
-
-    /** The condition Serving of a member that is not Ready depends on all others. */
-    private void enqueueUnready(Consumer<ClusterName> enqueue) {
-        Maps.filterValues(leader.views().all(), view -> !view.isReady()).keySet().forEach(enqueue);
+        if (change.changes(MemberView::health) || change.changes(MemberView::agentReport)) {
+            unready.forEach(enqueue);
+        }
     }
 
     @Override

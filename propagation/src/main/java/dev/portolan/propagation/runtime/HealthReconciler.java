@@ -28,6 +28,8 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     private final Ticker ticker;
     private final Listeners<ClusterName> earlyProbes = new Listeners<>();
 
+    private final StartQueue starts;
+
     /** Guarded by this, like changes of the sessions. */
     private boolean ended;
 
@@ -42,6 +44,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
         this.identities = identities;
         this.sessions = sessions;
         this.ticker = ticker;
+        starts = new StartQueue(ticker, earlyProbes::publish);
     }
 
     @Override
@@ -57,13 +60,23 @@ final class HealthReconciler implements Reconciler<ClusterName> {
 
     @Override
     public ReconcileResult reconcile(ClusterName name) throws InterruptedException {
+        if (!sessions.byMember.containsKey(name)
+                && connections.find(name).orElse(null) instanceof MemberConnectionRegistry.Open
+                && !starts.tryStart(name)) {
+            return ReconcileResult.after(StartQueue.TURN);
+        }
         Optional<MemberSession> session = updateSession(name);
         if (session.isEmpty()) {
+            starts.finish(name);
             return ReconcileResult.DONE;
         }
         MemberProber prober = session.get().prober();
         boolean wasVerified = prober.isIdentityVerified();
         Duration delay = prober.probeIfDue();
+        if (session.get().observer().isCurrent()
+                || leader.views().view(name).health().hasFailedProbe()) {
+            starts.finish(name);
+        }
         if (!wasVerified && prober.isIdentityVerified()) {
             sessions.verifications.publish(name);
         }

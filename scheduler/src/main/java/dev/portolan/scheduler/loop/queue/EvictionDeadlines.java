@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
@@ -51,7 +52,10 @@ public final class EvictionDeadlines {
         if (key.type().equals(ResourceType.PLACEMENTS)) {
             update(key);
         } else if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
-            if (!lostMembers().equals(lostSince)) {
+            Optional<ClusterName> name = ClusterName.tryParse(key.name());
+            if (!name.map(cache.members()::get)
+                    .flatMap(MemberCluster::lostSince)
+                    .equals(name.map(lostSince::get))) {
                 reset();
             }
         } else if (PlacementPolicy.isType(key.type())

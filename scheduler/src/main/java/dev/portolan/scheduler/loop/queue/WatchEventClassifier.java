@@ -186,13 +186,10 @@ public final class WatchEventClassifier {
     }
 
     private Scope classifyClusterEvent(WatchEvent event, ClusterCache cache) {
-        Optional<MemberCluster> member =
-                cache.members().entrySet().stream()
-                        .filter(entry -> entry.getKey().value().equals(event.object().key().name()))
-                        .map(Map.Entry::getValue)
-                        .findFirst();
+        Optional<ClusterName> changed = ClusterName.tryParse(event.object().key().name());
+        Optional<MemberCluster> member = changed.map(cache.members()::get);
         if (member.isEmpty()) {
-            digests.keySet().removeIf(name -> name.value().equals(event.object().key().name()));
+            changed.ifPresent(digests::remove);
             return Scope.EVERYTHING;
         }
         ClusterName name = member.get().name();
