@@ -39,7 +39,11 @@ final class ReconcileQueue<K> {
     private final Controller<K> controller;
 
     /** The partitions that have ready or working keys. */
-    private final Map<Object, Partition> partitions = new LinkedHashMap<>();
+    private final Map<Object, Partition> partitions = new HashMap<>();
+
+    /** Those that may be able to start a key, oldest first, so that a poll skips the busy ones. */
+    private final NavigableSet<Partition> startable =
+            new TreeSet<>(Comparator.comparingLong(partition -> partition.sequence));
 
     private final Map<K, Timer<K>> timers = new HashMap<>();
     private final NavigableSet<Timer<K>> timersByDueTime =
@@ -79,13 +83,14 @@ final class ReconcileQueue<K> {
                     .add(key);
             depth++;
         }
-        for (Partition partition : partitions.values()) {
-            Optional<K> next = partition.start();
+        while (!startable.isEmpty()) {
+            Optional<K> next = startable.first().start();
             if (next.isPresent()) {
                 depth--;
                 working.put(next.get(), nowNanos + TIMEOUT.toNanos());
                 return next;
             }
+            startable.removeFirst();
         }
         return Optional.empty();
     }
@@ -192,6 +197,7 @@ final class ReconcileQueue<K> {
                     controller.partition().apply(key),
                     (_, partition) -> {
                         partition.workers.remove(namespaceOf(key));
+                        startable.add(partition);
                         return partition.isIdle() ? null : partition;
                     });
         }
@@ -202,6 +208,8 @@ final class ReconcileQueue<K> {
     }
 
     private final class Partition {
+        final long sequence = nextSequence++;
+
         /** The namespace that was served longest ago comes first. No set is empty. */
         final Map<Namespace, SequencedSet<K>> ready = new LinkedHashMap<>();
 
@@ -209,6 +217,7 @@ final class ReconcileQueue<K> {
 
         void add(K key) {
             ready.computeIfAbsent(namespaceOf(key), _ -> new LinkedHashSet<>()).add(key);
+            startable.add(this);
         }
 
         boolean isReady(K key) {

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.pause;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 
 import dev.portolan.controller.ReconcileResult;
@@ -10,6 +11,7 @@ import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.ControlState.Leader;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -53,6 +56,11 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
 
     /** The gate's count at the last recorded announcement. Guarded by this. */
     private long announcedChanges = -1;
+
+    private volatile Joined joined = new Joined(PersistentMap.empty(), Set.of());
+
+    private record Joined(
+            Map<ClusterName, FederationSnapshot.Member> among, Set<ClusterName> names) {}
 
     public LeaderLeaseRenewer(
             LeaderContext leader,
@@ -187,10 +195,7 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
         sightings.clear();
         ResourceKey key = leader.federation().leaderLease();
         Duration duration = leader.options().heartbeatTimeout();
-        // A MemberCluster that has never worked must not block the resume of a state that lacks it.
-        Set<ClusterName> joined =
-                Maps.filterValues(snapshot.members(), found -> found.cluster().wasEverReady())
-                        .keySet();
+        Set<ClusterName> joined = joinedIn(snapshot);
         // An unexpired lease shows that no unknown leader has come between its holder and this one.
         boolean hasGap =
                 lease.map(found -> found.expiredBefore(leader.clock().instant())).orElse(true);
@@ -199,6 +204,21 @@ public final class LeaderLeaseRenewer implements Reconciler<ClusterName> {
                 .map(renewal)
                 .map(object -> connection.apply(object, term, MemberConnection.WriteGuard.NONE))
                 .isPresent();
+    }
+
+    /**
+     * Returns the members that have ever worked; no other may block the resume of a state that
+     * lacks it. All renewals share the result.
+     */
+    private Set<ClusterName> joinedIn(FederationSnapshot snapshot) {
+        Joined last = joined;
+        if (!PersistentMap.changedKeys(last.among(), snapshot.members()).isEmpty()) {
+            var ready =
+                    Maps.filterValues(snapshot.members(), found -> found.cluster().wasEverReady());
+            last = new Joined(snapshot.members(), ImmutableSet.copyOf(ready.keySet()));
+            joined = last;
+        }
+        return last.names();
     }
 
     /**
