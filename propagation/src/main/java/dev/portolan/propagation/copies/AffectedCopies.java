@@ -149,7 +149,7 @@ final class AffectedCopies {
 
     /**
      * Returns true if a workload's plan reads its replica counts in other members: while its copy
-     * has yet to start, or the member has more replicas than its share.
+     * may have to wait for its start, or the member has more replicas than its share.
      */
     static boolean isMoving(
             ResourceKey key,
@@ -159,15 +159,21 @@ final class AffectedCopies {
         Optional<Integer> share =
                 snapshot.desired(key).map(desired -> desired.shares().get(view.member()));
         Document copy = view.managedObjects().get(key);
+        MemberReplicaCounts own = counts.get(view.member());
         if (copy == null || share.isEmpty()) {
             return copy != null
-                    || share.isPresent()
+                    || (share.isPresent() && (own != null || !startsAtOnce(key, snapshot)))
                     || view.facts().orphanedWorkloads().contains(key);
         }
-        MemberReplicaCounts own = counts.get(view.member());
         return own == null
                 || own.replicas() > share.get()
                 || (key.type().equals(ResourceType.STATEFUL_SETS) && ClaimRetention.isStopped(copy))
                 || !snapshot.controls().suspendedMembers().isEmpty();
+    }
+
+    /** Otherwise each of a hundred new copies would wake all those that have yet to arrive. */
+    private static boolean startsAtOnce(ResourceKey key, FederationSnapshot snapshot) {
+        return key.type().equals(ResourceType.DEPLOYMENTS)
+                && !snapshot.desired(key).orElseThrow().hasSingleWriter();
     }
 }
