@@ -26,15 +26,6 @@ public final class WideFleetSuite implements BenchmarkSuite {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Namespace DEFAULT = Namespace.of("default");
 
-    private static final String POLICY =
-            """
-            {"metadata": {"name": "all"},
-             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
-                      "replicas": {"mode": "Duplicate"}, "spread": [{"by": "cluster", "minGroups": %1$d, "maxGroups": %1$d}],
-                      "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists",
-                                       "effect": "NoExecute", "tolerationSeconds": 0}]}}
-            """;
-
     @Override
     public String name() {
         return "growth-wide";
@@ -49,9 +40,7 @@ public final class WideFleetSuite implements BenchmarkSuite {
                 var daemon = BenchmarkDaemon.start(directory.path())) {
             members.join(daemon);
             members.all().forEach(member -> member.setControllersRunning(false));
-            daemon.create(
-                    "/apis/portolan.dev/v1alpha1/clusterplacementpolicies",
-                    POLICY.formatted(copies));
+            daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", policy(copies));
             for (int created = 1; created <= size; created++) {
                 create(daemon, "web-" + created);
                 if (created % WORKLOADS_PER_STEP == 0) {
@@ -115,6 +104,17 @@ public final class WideFleetSuite implements BenchmarkSuite {
                         "s",
                         10)
                 .withPeer("it had %d", workloads.size());
+    }
+
+    private static String policy(int copies) {
+        return """
+        {"metadata": {"name": "all"},
+         "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                  "replicas": {"mode": "Duplicate"}, "spread": [{"by": "cluster", "minGroups": %1$d, "maxGroups": %1$d}],
+                  "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists",
+                                   "effect": "NoExecute", "tolerationSeconds": 0}]}}
+        """
+                .formatted(copies);
     }
 
     private static void create(BenchmarkDaemon daemon, String name) {
