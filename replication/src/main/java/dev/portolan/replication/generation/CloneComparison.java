@@ -60,7 +60,8 @@ final class CloneComparison {
             throws IOException {
         Hasher hasher = Hashing.sha256().newHasher();
         boolean more = entries.advanceTo(path);
-        while (more && path.contains(entries.path())) {
+        // A directory in the file's place may hold that very file.
+        while (more && path.contains(entries.path()) && entries.path().depth() == path.depth()) {
             add(hasher, entries.pages());
             more = entries.next();
         }

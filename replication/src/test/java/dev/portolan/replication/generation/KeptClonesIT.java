@@ -156,6 +156,16 @@ class KeptClonesIT {
     }
 
     @Test
+    void aFileThatWasBrieflyInADirectoryOfItsNameKeepsItsPages() throws IOException {
+        mount(Kind.XFS);
+        fixture.snapshot();
+        run("mv db x; mkdir db; mv x db");
+        awaitSettled();
+        fixture.snapshot(() -> run("mv db/x x; rmdir db; mv x db"), () -> {});
+        assertStoredAsRead("after the file has returned");
+    }
+
+    @Test
     void aSegmentMayHaveMoreExtentsThanOneCallReturns() throws IOException {
         mount(Kind.XFS);
         run("xfs_io db -c 'pwrite 0 12m'");
