@@ -194,6 +194,20 @@ final class TenantIsolationTest {
     }
 
     @Test
+    void aSetAsideWorkloadLeavesADrainedMemberOnceAnotherHasRoom() {
+        setAsideByServices();
+        algorithm = Scheduler.standard();
+        harness.with(
+                aCluster("lon").withFreeCpu(1, 64, 0),
+                aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+        assertThat(harness.replicasByCluster("web-deployment")).containsOnlyKeys("fra");
+
+        harness.with(aCluster("lon").withFreeCpu(1, 64, 64_000));
+
+        assertThat(harness.replicasByCluster("web-deployment")).containsOnlyKeys("lon");
+    }
+
+    @Test
     void aNewLeaderMovesNoSetAsideWorkloadToAClusterThatAPluginHasRefused() {
         harness.with(aPolicy("all").selecting("apps/v1", "Deployment").withPlugin("residency", 1));
         setAsideByServices();

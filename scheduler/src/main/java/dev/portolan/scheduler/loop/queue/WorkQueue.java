@@ -204,6 +204,9 @@ public final class WorkQueue {
                 queue.add(key);
             }
         });
+        // No plan tells what a held or set-aside workload lacks.
+        addPlacements(placement ->
+                placement.status().hold().isPresent() || cache.isSkipped(placement.key()));
         // An expression can select members by their size.
         Predicate<PlacementPolicy> hasExpressions =
                 policy -> PolicyLimits.expressionCost(policy.spec()) > 0;
