@@ -73,6 +73,11 @@ public final class MemberProber implements AutoCloseable {
     /** True while the store has not taken the claim of the identity. */
     private boolean awaitsClaim;
 
+    /**
+     * True while the watches wait for those of other members. The end of the wait wakes a probe.
+     */
+    private boolean awaitsTurn;
+
     private long notBeforeNanos;
     private volatile boolean agentIsReady;
 
@@ -175,7 +180,10 @@ public final class MemberProber implements AutoCloseable {
                         && result.acceptsWrites()
                         && observer.isCurrent()
                         && !discoveryDue.equals(Instant.MIN);
-        boolean slow = steady || result.reason().equals(ProbeFailure.Reason.Throttled.name());
+        boolean slow =
+                steady
+                        || (awaitsTurn && !result.hasFailedProbe())
+                        || result.reason().equals(ProbeFailure.Reason.Throttled.name());
         return slow || options.probeInterval().compareTo(SHORT_INTERVAL) < 0
                 ? options.probeInterval()
                 : SHORT_INTERVAL;
@@ -281,7 +289,7 @@ public final class MemberProber implements AutoCloseable {
         if (closed) {
             return;
         }
-        observer.connect();
+        awaitsTurn = !observer.connect();
         watches.watch(
                 ResourceType.LEASES,
                 ResourceWatch.Scope.only(AgentObjects.HEARTBEAT),

@@ -17,8 +17,10 @@ public interface ProbedMember {
      */
     void discover();
 
-    /** Starts the watches that are not running. */
-    void connect();
+    /**
+     * Starts the watches that are not running. Returns false if they must wait for other members.
+     */
+    boolean connect();
 
     /** Stops all watches after an outage. The last observation stays. */
     void disconnect();

@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -91,6 +92,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     private final boolean isLarge;
     private final InstantSource clock;
+    private final BooleanSupplier mayList;
     private final Runnable onChange;
     private final Consumer<ResourceKey> onPortObject;
 
@@ -114,6 +116,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /**
      * @param warnings receives a reason and a message, for an invalid inventory or a truncated
      *     namespace
+     * @param mayList returns true if the watches may start; asked again at each probe
      * @param onChange called when {@link #observe} should run again; must not block
      * @param onPortObject receives each change of {@link #cached}; must not block
      */
@@ -125,8 +128,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             MembersOptions options,
             InstantSource clock,
             BiConsumer<String, String> warnings,
+            BooleanSupplier mayList,
             Runnable onChange,
             Consumer<ResourceKey> onPortObject) {
+        this.mayList = mayList;
         this.onChange = onChange;
         this.onPortObject = onPortObject;
         this.connection = connection;
@@ -160,9 +165,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     }
 
     @Override
-    public synchronized void connect() {
-        if (closed) {
-            return;
+    public synchronized boolean connect() {
+        if (closed || !(connected || mayList.getAsBoolean())) {
+            return false;
         }
         UNFILTERED_TYPES.forEach(type -> watch(type, Map.of(), SyncRequirement.REQUIRED));
         InventoryCollector.OPTIONAL_TYPES.forEach(
@@ -200,6 +205,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         if (isNew || probation.isDueToEnd(clock.instant())) {
             onChange.run();
         }
+        return true;
     }
 
     @Override

@@ -60,11 +60,6 @@ final class HealthReconciler implements Reconciler<ClusterName> {
 
     @Override
     public ReconcileResult reconcile(ClusterName name) throws InterruptedException {
-        if (!sessions.byMember.containsKey(name)
-                && connections.find(name).orElse(null) instanceof MemberConnectionRegistry.Open
-                && !starts.tryStart(name)) {
-            return ReconcileResult.after(StartQueue.TURN);
-        }
         Optional<MemberSession> session = updateSession(name);
         if (session.isEmpty()) {
             starts.finish(name);
@@ -102,6 +97,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
                                     leader,
                                     identities,
                                     ticker,
+                                    () -> starts.tryStart(name),
                                     () -> sessions.cacheChanges.publish(name),
                                     sessions.portObjects::publish,
                                     () -> earlyProbes.publish(name)));

@@ -15,6 +15,7 @@ import dev.portolan.propagation.observe.MemberObserver;
 import dev.portolan.propagation.pause.LeaderLeaseRenewer;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,6 +25,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
     /**
      * Creates a session, which starts its watches in its first probe. The callbacks must not block.
      *
+     * @param mayList returns true if the watches may start
      * @param observe called when the member should be observed again
      * @param portObjects receives the changes of {@link MemberObserver#cached}
      * @param probe called when the member should be probed early
@@ -33,6 +35,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
             LeaderContext leader,
             ClusterIdentities identities,
             Ticker ticker,
+            BooleanSupplier mayList,
             Runnable observe,
             Consumer<ResourceKey> portObjects,
             Runnable probe) {
@@ -55,6 +58,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                         leader.clock(),
                         (reason, message) ->
                                 events.record(EventSink.Severity.Warning, reason, message),
+                        mayList,
                         observe,
                         portObjects);
 

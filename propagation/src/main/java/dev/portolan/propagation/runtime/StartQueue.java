@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits the members that a leader connects to and lists at once. If a thousand started together,
- * their probes would time out behind each other's handshakes and lists, and each would start again.
- * Thread-safe.
+ * Limits the members that a leader lists at once. If a thousand started together, their probes
+ * would time out behind each other's lists, and each would start again. Probes and the votes on
+ * leases do not wait for a turn. Thread-safe.
  */
 final class StartQueue {
     static final int MAX_STARTING = 16;
@@ -38,7 +38,7 @@ final class StartQueue {
         this.wake = wake;
     }
 
-    /** Returns true if a member may start. Otherwise it should try again after a {@link #TURN}. */
+    /** Returns true if a member may start. Otherwise it should try again at its next probe. */
     synchronized boolean tryStart(ClusterName member) {
         long nowNanos = ticker.read();
         startNanos.values().removeIf(since -> nowNanos - since >= TURN.toNanos());

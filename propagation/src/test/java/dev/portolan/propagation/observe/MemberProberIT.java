@@ -197,7 +197,9 @@ class MemberProberIT {
         public void discover() {}
 
         @Override
-        public void connect() {}
+        public boolean connect() {
+            return true;
+        }
 
         @Override
         public void disconnect() {}
@@ -236,6 +238,7 @@ class MemberProberIT {
                                 MembersOptions.DEMO,
                                 clock,
                                 (_, _) -> {},
+                                () -> true,
                                 () -> {},
                                 _ -> {});
                 var prober =
