@@ -41,7 +41,7 @@ final class ReconcileQueue<K> {
     /** The partitions that have ready or working keys. */
     private final Map<Object, Partition> partitions = new HashMap<>();
 
-    /** Those that may be able to start a key, oldest first, so that a poll skips the busy ones. */
+    /** The partitions that may start a key, oldest first, so that a poll skips the busy ones. */
     private final NavigableSet<Partition> startable =
             new TreeSet<>(Comparator.comparingLong(partition -> partition.sequence));
 
