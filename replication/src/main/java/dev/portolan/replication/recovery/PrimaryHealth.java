@@ -27,6 +27,11 @@ final class PrimaryHealth {
         if (member.isServing()) {
             return !deliversSnapshots(state);
         }
+        return isGone(member);
+    }
+
+    /** A MemberCluster that was created again counts as gone until its member answers. */
+    static boolean isGone(MemberCluster member) {
         return member.lostSince().isPresent() || !(member.wasEverReady() || member.isListing());
     }
 
