@@ -291,6 +291,18 @@ final class PlacementStatusBuilder {
                 Condition.of(Placement.APPLIED, false, OverrideFailure.REASON, message, now));
     }
 
+    /** Returns why a member still has more replicas than its share; empty if it has not. */
+    private String describeSurplus(ClusterReplicas share) {
+        return Optional.ofNullable(views.get(share.cluster()))
+                .filter(view ->
+                        DesiredObject.SCALABLE_TYPES.contains(workload.type())
+                                && view.autoscaledReplicas(workload).isEmpty())
+                .map(view -> view.workloads().get(workload))
+                .filter(report -> report.desired() > share.replicas())
+                .map(_ -> "scales down to its share as the replicas in other members become ready")
+                .orElse("");
+    }
+
     private Condition appliedCondition(
             List<Placement.ClusterStatus> clusters, Map<ClusterName, Boolean> upToDate) {
         if (placement.spec().clusters().isEmpty()) {
@@ -304,8 +316,9 @@ final class PlacementStatusBuilder {
                         clusters.stream()
                                 .filter(status -> status.cluster().equals(share.cluster()))
                                 .map(Placement.ClusterStatus::message)
+                                .filter(message -> !message.isEmpty())
                                 .findFirst()
-                                .orElse("");
+                                .orElseGet(() -> describeSurplus(share));
                 missing.add(
                         reason.isEmpty()
                                 ? share.cluster().value()

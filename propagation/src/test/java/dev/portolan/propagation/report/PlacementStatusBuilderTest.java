@@ -93,6 +93,14 @@ class PlacementStatusBuilderTest {
     }
 
     @Test
+    void aMemberThatKeepsMoreThanItsShareSaysWhy() {
+        views.put(FRA, TestMemberViews.running(FRA, WEB, 3));
+
+        assertThat(condition(updateStatus(), Placement.APPLIED).message())
+                .contains("fra (scales down to its share as the replicas in other members");
+    }
+
+    @Test
     void conditionsNameFailingClusterAndCause() {
         views.put(
                 FRA,
