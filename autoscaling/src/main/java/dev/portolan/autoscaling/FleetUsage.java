@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class FleetUsage {
     private final Map<ClusterName, MemberWorkloads> members;
     private final Map<ClusterName, CompletableFuture<MemberUsage>> reads = new HashMap<>();
+    private final Map<ClusterName, CompletableFuture<List<ObservedPod>>> podReads = new HashMap<>();
     private final Map<MetricQuery, CompletableFuture<MetricResult>> queries = new HashMap<>();
 
     private FleetUsage(Map<ClusterName, MemberWorkloads> members) {
@@ -65,6 +66,9 @@ final class FleetUsage {
                                                     Optional.empty())));
             boolean needsUsage = metrics.stream().anyMatch(metric -> metric.source().isResource());
             fleet.members.forEach((name, member) -> {
+                if (!metrics.isEmpty() && member.hasCopy(template)) {
+                    fleet.podReads.put(name, member.readPods(template));
+                }
                 if (needsUsage && member.hasCopy(template)) {
                     fleet.reads.put(name, ports.metrics().apply(name));
                 }
@@ -78,7 +82,8 @@ final class FleetUsage {
     /** Returns a future that completes when all reads have succeeded or failed. */
     CompletableFuture<Void> completion() {
         return CompletableFuture.allOf(
-                Stream.concat(reads.values().stream(), queries.values().stream())
+                Stream.of(reads, podReads, queries)
+                        .flatMap(futures -> futures.values().stream())
                         .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -123,19 +128,23 @@ final class FleetUsage {
                     Optional.of("member " + name + " is not Ready"));
         }
         Future<MemberUsage> read = reads.get(name);
-        Optional<String> failure = read == null ? Optional.empty() : failureOf(read, name);
+        Optional<String> failure =
+                read == null ? Optional.empty() : failureOf(read, name, "metrics");
         Map<ResourceKey, PodUsage> samples =
                 read == null || failure.isPresent() ? Map.of() : read.resultNow().pods();
         MemberWorkloads.Copy copy = member.copyOf(template);
+        Future<List<ObservedPod>> podRead =
+                podReads.getOrDefault(name, CompletableFuture.completedFuture(List.of()));
+        Optional<String> unread = failureOf(podRead, name, "pods");
         List<WorkloadUsage.Pod> pods = new ArrayList<>();
-        for (ObservedPod pod : copy.pods()) {
+        for (ObservedPod pod : unread.isEmpty() ? podRead.resultNow() : List.<ObservedPod>of()) {
             var key = new ResourceKey(ResourceType.PODS, template.namespace(), pod.name());
             pods.add(new WorkloadUsage.Pod(pod, Optional.ofNullable(samples.get(key))));
         }
-        // The informer cache drops the pods of a namespace that exceeds its memory budget.
+        // A summary lacks the pods of a namespace that exceeds its memory budget.
 
         Optional<String> unseen =
-                copy.readyReplicas() > pods.size()
+                podReads.containsKey(name) && copy.readyReplicas() > pods.size()
                         ? Optional.of(
                                 "member "
                                         + name
@@ -147,15 +156,15 @@ final class FleetUsage {
                 copy.autoscaledReplicas().orElse(share),
                 pods,
                 copy.autoscaler(),
-                failure.filter(_ -> !pods.isEmpty()).or(() -> unseen));
+                failure.filter(_ -> !pods.isEmpty()).or(() -> unread).or(() -> unseen));
     }
 
-    private static Optional<String> failureOf(Future<MemberUsage> read, ClusterName member) {
+    private static Optional<String> failureOf(Future<?> read, ClusterName member, String subject) {
         return switch (read.state()) {
             case SUCCESS -> Optional.empty();
             case FAILED -> Optional.of("member " + read.exceptionNow().getMessage());
             case CANCELLED, RUNNING ->
-                    Optional.of("member " + member + " did not send its metrics in time");
+                    Optional.of("member " + member + " did not send its " + subject + " in time");
         };
     }
 }

@@ -6,6 +6,7 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.autoscale.AutoscalerMetric;
 import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.autoscale.ScaleClient;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.ClusterName;
@@ -64,8 +65,12 @@ final class AutoscalingLoopTest implements ScaleClient {
 
         @Override
         public MemberWorkloads.Copy copyOf(ResourceKey template) {
-            return new MemberWorkloads.Copy(
-                    List.of(BUSY.state()), 1, Optional.empty(), Optional.empty());
+            return new MemberWorkloads.Copy(1, Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public CompletableFuture<List<ObservedPod>> readPods(ResourceKey template) {
+            return CompletableFuture.completedFuture(List.of(BUSY.state()));
         }
     }
 

@@ -54,7 +54,7 @@ final class IndirectLossStoriesTest {
     void aDefinitionThatIsKeptHoldsUpNoEditOfANewLeader() {
         startDatabase();
         federation.play(new Act.Apply("web"), WATCH);
-        alpha.podListTime = Duration.ofHours(1);
+        alpha.hidePodsFor(Duration.ofHours(1));
 
         federation.play(new Act.ChangeLeader(1), WATCH, Act.setImage("web", "busybox:2"), WATCH);
 
@@ -65,7 +65,7 @@ final class IndirectLossStoriesTest {
     @Test
     void aNewLeaderStartsNoDeploymentAheadOfItsNetworkPolicy() {
         place("networking.k8s.io/v1", "NetworkPolicy", "alpha");
-        alpha.podListTime = Duration.ofSeconds(90);
+        alpha.hidePodsFor(Duration.ofSeconds(90));
         federation.play(new Act.ChangeLeader(1), WATCH);
 
         apply(

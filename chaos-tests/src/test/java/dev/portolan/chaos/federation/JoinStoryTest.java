@@ -19,7 +19,7 @@ final class JoinStoryTest {
         var federation = new VirtualFederation(1, directory);
         federation.startMember("delta");
         VirtualMember delta = federation.member("delta");
-        delta.podListTime = Duration.ofMinutes(2);
+        delta.hidePodsFor(Duration.ofMinutes(2));
         Supplier<MemberCluster> stored =
                 () ->
                         MemberCluster.read(

@@ -131,6 +131,7 @@ final class LabReplay implements AutoCloseable {
                     .as(title)
                     .isEqualTo(
                             Lists.transform(step.requests(), RecordingEndpoint.Request::outcome));
+            Thread.sleep(step.pause());
             if (step.facts().isPresent()) {
                 awaitAgreement(
                         title,

@@ -6,8 +6,10 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.ReplicationOptions;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,10 @@ final class PacedHistory {
 
     /** The same for an act that starts the timers of leases and of failure detection. */
     private static final int FAULT_REST_SECONDS = 80;
+
+    /** The wait after a member has become unusable. It outlasts the replacement of its replicas. */
+    private static final Duration UNUSABLE_WAIT =
+            ReplicationOptions.DEFAULTS.replaceAfter().plusSeconds(20);
 
     private static final int POLL_SECONDS = 5;
 
@@ -54,8 +60,15 @@ final class PacedHistory {
                     ResourceType.CONTROLLER_REVISIONS,
                     ResourceType.REPLICA_SETS);
 
-    /** An act, with the simulation's responses and its facts at the rest, if one follows. */
-    record Step(Act act, List<RecordingEndpoint.Request> requests, Optional<Set<String>> facts) {}
+    /**
+     * An act, with the simulation's responses, a wait after them, and its facts at the rest, if one
+     * follows.
+     */
+    record Step(
+            Act act,
+            List<RecordingEndpoint.Request> requests,
+            Duration pause,
+            Optional<Set<String>> facts) {}
 
     private final List<Step> steps = new ArrayList<>();
     private final List<RecordingEndpoint.Request> requests = new ArrayList<>();
@@ -182,7 +195,7 @@ final class PacedHistory {
     private void playWithoutRest(Act act) {
         requests.clear();
         federation.play(act);
-        steps.add(new Step(act, List.copyOf(requests), Optional.empty()));
+        steps.add(new Step(act, List.copyOf(requests), Duration.ZERO, Optional.empty()));
     }
 
     private void play(Act act) {
@@ -196,14 +209,29 @@ final class PacedHistory {
                                         request.path()
                                                 .matches(
                                                         ".*/(memberclusters|controlstates|secrets).*"));
+        Set<String> facts = rest(startsTimers ? FAULT_REST_SECONDS : REQUEST_REST_SECONDS);
+        Set<String> earlier = steps.getLast().facts().orElse(Set.of());
+        Duration pause = Duration.ZERO;
+        // The rests of the simulation are longer, so a timer would end there at an earlier act.
+        if (facts.stream()
+                .anyMatch(fact -> fact.endsWith("ready=false") && !earlier.contains(fact))) {
+            pause = UNUSABLE_WAIT;
+            federation.play(new Act.Wait((int) pause.toSeconds()));
+            facts = rest(REQUEST_REST_SECONDS);
+        }
+        steps.add(new Step(act, List.copyOf(requests), pause, Optional.of(facts)));
+    }
+
+    /** Returns the facts once they have not changed for some time. */
+    private Set<String> rest(int seconds) {
         Set<String> facts = Set.of();
-        for (int quiet = 0; quiet < (startsTimers ? FAULT_REST_SECONDS : REQUEST_REST_SECONDS); ) {
+        for (int quiet = 0; quiet < seconds; ) {
             federation.play(new Act.Wait(POLL_SECONDS));
             Set<String> before = facts;
             facts = observer.facts(steps.size(), writers());
             quiet = facts.equals(before) && federation.isFaultFree() ? quiet + POLL_SECONDS : 0;
         }
-        steps.add(new Step(act, List.copyOf(requests), Optional.of(facts)));
+        return facts;
     }
 
     /** A simulated pod has no gate. In a fenced member, a real one is killed and waits there. */

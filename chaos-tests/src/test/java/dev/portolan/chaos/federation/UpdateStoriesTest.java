@@ -71,7 +71,7 @@ final class UpdateStoriesTest {
 
     @Test
     void aNewLeaderFailsOverBeforeItKnowsThePods() {
-        federation.members.forEach(member -> member.podListTime = Duration.ofHours(1));
+        federation.members.forEach(member -> member.hidePodsFor(Duration.ofHours(1)));
         federation.play(
                 new Act.ChangeLeader(1),
                 new Act.Outage("alpha", VirtualMember.Fault.POWER_OFF, 900),
@@ -109,7 +109,7 @@ final class UpdateStoriesTest {
     }
 
     private void electBeforeThePodsAreListed() {
-        federation.members.forEach(member -> member.podListTime = Duration.ofSeconds(100));
+        federation.members.forEach(member -> member.hidePodsFor(Duration.ofSeconds(100)));
         federation.play(new Act.ChangeLeader(1), new Act.Wait(5));
     }
 

@@ -50,6 +50,7 @@ final class VirtualAgents {
     void start(VirtualMember member) {
         members.put(member.name, member);
         clock.every(HEARTBEAT_INTERVAL, () -> report(member));
+        clock.every(VirtualSummaryAgent.INTERVAL, new VirtualSummaryAgent(member)::step);
         clock.every(VOLUME_INTERVAL, () -> runVolumeAgent(member));
     }
 

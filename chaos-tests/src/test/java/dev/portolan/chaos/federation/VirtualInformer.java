@@ -107,7 +107,7 @@ final class VirtualInformer implements InvocationHandler {
         }
         boolean isSlow =
                 (rank % 2 == 0 && member.has(VirtualMember.Fault.SLOW_LISTS))
-                        || member.clock.instant().isBefore(endOfList);
+                        || (selector.isEmpty() && member.clock.instant().isBefore(endOfList));
         while (unlisted.size() > (isSlow ? halfOfList : 0)) {
             deliver(unlisted.remove(), true);
         }

@@ -127,7 +127,8 @@ final class VirtualLeader implements ControlEndpoint {
                         scheduler.controller(),
                         api.crdController(),
                         ports.failures().controller(store, clock)));
-        var host = new MembersHost(_ -> clients, this::start, clock, new Random(seed));
+        var host =
+                new MembersHost(_ -> clients, this::start, clock, new Random(seed), Runnable::run);
         MembersRuntime members =
                 MembersRuntime.start(
                         ports,

@@ -72,6 +72,9 @@ final class VirtualMember {
     /** The time that a list of all pods takes. */
     Duration podListTime = Duration.ZERO;
 
+    /** Whether its agent counts the pods. The leader does that for the third member. */
+    boolean publishesSummary;
+
     final FederationClock clock;
     private final VirtualTimeMember cluster;
     private final ChangeCursor changes;
@@ -83,6 +86,7 @@ final class VirtualMember {
     VirtualMember(ClusterName name, int number, FederationClock clock, Path directory) {
         this.name = name;
         this.clock = clock;
+        publishesSummary = number != 3;
         var spec =
                 new SimulatedMemberSpec(
                         name,
@@ -126,7 +130,10 @@ final class VirtualMember {
         }
         boolean changed =
                 changes.next().stream()
-                        .anyMatch(event -> !AGENT_TYPES.contains(event.object().key().type()));
+                        .map(event -> event.object().key())
+                        .anyMatch(key ->
+                                !AGENT_TYPES.contains(key.type())
+                                        && !key.name().startsWith("portolan-summary"));
         if (changed || !clock.instant().isBefore(wakeAt)) {
             wakeAt = cluster.step(clock.instant()).orElse(Instant.MAX);
         }
@@ -143,6 +150,12 @@ final class VirtualMember {
                         cluster.afterPowerLoss(bootTime);
                     }
                 });
+    }
+
+    /** Stops the agent's summaries, and slows the lists of pods that the leader needs instead. */
+    void hidePodsFor(Duration listTime) {
+        publishesSummary = false;
+        podListTime = listTime;
     }
 
     boolean has(Fault fault) {

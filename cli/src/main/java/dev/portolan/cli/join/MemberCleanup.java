@@ -11,6 +11,7 @@ import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.members.pull.JoinToken;
+import dev.portolan.members.summary.SummaryFormat;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -119,6 +120,7 @@ public record MemberCleanup(
                         VolumeCertificates.MEMBER_SECRET,
                         MemberInstallation.KEY)
                 .forEach(cluster::delete);
+        SummaryFormat.KEYS.forEach(cluster::delete);
         List<ResourceKey> unused =
                 MemberManifests.shared().stream()
                         .map(ClusterClient::keyOf)

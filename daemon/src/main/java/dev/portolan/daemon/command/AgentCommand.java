@@ -15,6 +15,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
+import dev.portolan.members.summary.SummaryPublisher;
 
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Vertx;
@@ -41,10 +42,13 @@ import java.util.function.BooleanSupplier;
 @Command(
         name = "agent",
         description =
-                "Runs a member cluster's agent: heartbeat, latency probes and, in pull mode, the"
-                        + " tunnel. `portolan join` installs it.")
+                "Runs a member cluster's agent: heartbeat, latency probes, the summary of nodes and"
+                        + " pods and, in pull mode, the tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
+
+    /** The part of the heap for nodes and pods. The rest is for list pages and the tunnel. */
+    private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() * 5 / 8;
 
     @Mixin private AgentMemberOption member;
 
@@ -121,6 +125,16 @@ public final class AgentCommand implements Callable<Integer> {
         var _ =
                 loops.submit(() -> {
                     new AgentSelfCheck(api, vertx, nodeAddress).run();
+                    return true;
+                });
+        var _ =
+                loops.submit(() -> {
+                    new SummaryPublisher(
+                                    connection,
+                                    api::writeSummary,
+                                    AgentTiming.DEFAULTS.heartbeatInterval(),
+                                    CACHE_BYTES)
+                            .run(AgentPauseGate.OPEN);
                     return true;
                 });
         if (pull.isPresent()) {

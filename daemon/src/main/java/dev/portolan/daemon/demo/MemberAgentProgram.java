@@ -7,6 +7,7 @@ import dev.portolan.members.agent.PeerProbe;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.summary.SummaryPublisher;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 
@@ -26,7 +27,10 @@ public final class MemberAgentProgram implements MemberProgram {
     private Optional<RunningAgent> running = Optional.empty(); // guarded by this
 
     private record RunningAgent(
-            MemberAgent agent, MemberConnection connection, MemberClientFactory clients) {}
+            MemberAgent agent,
+            Thread summaries,
+            MemberConnection connection,
+            MemberClientFactory clients) {}
 
     public MemberAgentProgram(InstantSource clock) {
         this.clock = clock;
@@ -47,12 +51,32 @@ public final class MemberAgentProgram implements MemberProgram {
                         member::awaitRunning,
                         AgentTiming.DEMO,
                         clock);
-        running = Optional.of(new RunningAgent(agent, connection, clients));
+        running =
+                Optional.of(
+                        new RunningAgent(
+                                agent,
+                                Thread.startVirtualThread(() -> publish(member, connection)),
+                                connection,
+                                clients));
+    }
+
+    private static void publish(SimulatedCluster member, MemberConnection connection) {
+        try {
+            new SummaryPublisher(
+                            connection,
+                            new KubernetesAgentApi(connection)::writeSummary,
+                            AgentTiming.DEMO.heartbeatInterval(),
+                            MemberClientFactory.MEMORY_PER_MEMBER_BYTES)
+                    .run(member::awaitRunning);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
     public synchronized void stop() {
         running.ifPresent(current -> {
+            current.summaries().interrupt();
             current.agent().close();
             current.connection().close();
             current.clients().close();

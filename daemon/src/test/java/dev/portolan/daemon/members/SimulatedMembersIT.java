@@ -152,8 +152,9 @@ class SimulatedMembersIT {
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> template().at("status", "observedGeneration").asInt() == 1);
         await().atMost(AWAIT_TIMEOUT).until(() -> readyEndpoints(FRANKFURT) == 3);
-        assertThat(placement().status().clusters().getFirst().observed().cpu().value())
-                .isEqualTo(600);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        placement().status().clusters().getFirst().observed().cpu().value() == 600);
         assertThat(cluster(FRANKFURT).status().foreign().cpu().value()).isZero();
 
         place("{\"cluster\": \"gcp-london\", \"replicas\": 3}");

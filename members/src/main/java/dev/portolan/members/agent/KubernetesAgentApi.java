@@ -13,6 +13,7 @@ import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +106,13 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     /** Adds the managed gateway's status to the report. */
     public void writeGatewayStatus(GatewayStatus status) {
         writeKey(AgentObjects.GATEWAY_KEY, status, "-gateway");
+    }
+
+    /** Writes one of the ConfigMaps that hold the summary of nodes and pods. */
+    public void writeSummary(Document configMap) {
+        var key =
+                new ResourceKey(ResourceType.CONFIG_MAPS, configMap.namespace(), configMap.name());
+        apply("api/v1", key, configMap.mutableCopy(), FIELD_MANAGER);
     }
 
     /** Each key has a field manager of its own, so that its apply does not remove the others. */

@@ -1,5 +1,8 @@
 package dev.portolan.members.informer;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -44,6 +47,7 @@ public final class InformerCacheBudget {
     private final Map<Namespace, Long> bytesByNamespace = new HashMap<>();
     private final Map<Account, Long> bytesByType = new HashMap<>();
     private final Map<Namespace, Long> bytesAtTruncation = new HashMap<>();
+    private final Multiset<Map.Entry<Namespace, PodRecord.Spec>> specs = HashMultiset.create();
     private long usedBytes;
 
     public enum Admission {
@@ -75,7 +79,24 @@ public final class InformerCacheBudget {
     /** Like {@link #tryReplace}, for a pod. */
     public synchronized Admission tryReplacePod(
             ResourceKey key, @Nullable PodRecord before, @Nullable PodRecord after) {
-        return charge(new Account(key.namespace(), key.type()), bytes(after) - bytes(before));
+        long growthBytes =
+                bytes(after) - bytes(before) + countSpec(after, 1) + countSpec(before, -1);
+        Admission admission = charge(new Account(key.namespace(), key.type()), growthBytes);
+        if (admission != Admission.ACCEPTED) {
+            countSpec(before, 1);
+            countSpec(after, -1);
+        }
+        return admission;
+    }
+
+    /** Replicas share their spec, so it is charged once. Returns the growth in bytes. */
+    private long countSpec(@Nullable PodRecord pod, int sign) {
+        if (pod == null) {
+            return 0;
+        }
+        var spec = Map.entry(pod.key().namespace(), pod.spec());
+        int before = sign > 0 ? specs.add(spec, 1) : specs.remove(spec, 1);
+        return before == 0 || before + sign == 0 ? sign * pod.spec().bytes() : 0;
     }
 
     /**

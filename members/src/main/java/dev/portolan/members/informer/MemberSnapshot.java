@@ -20,13 +20,13 @@ import java.util.Set;
 /**
  * An immutable version of one member cluster's informer caches. It is not atomic across types.
  *
- * @param pods empty until they are listed
- * @param synced whether all other caches have synced; until then, a missing object may still exist
+ * @param pods the groups of all pods, where {@code objects} has only propagated ones
+ * @param synced whether all caches have synced; until then, a missing object may still exist
  * @param unwatchableTypes types that cannot be listed, each with the reason and the remedy
  */
 public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
-        Optional<Map<ResourceKey, PodRecord>> pods,
+        Map<ResourceKey, PodGroup> pods,
         boolean synced,
         Map<ResourceType, WatchFailure> unwatchableTypes) {
 
@@ -36,13 +36,13 @@ public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();
         objects.forEach((type, byKey) -> copy.put(type, PersistentMap.copyOf(byKey)));
         objects = Map.copyOf(copy);
-        pods = pods.map(PersistentMap::copyOf);
+        pods = PersistentMap.copyOf(pods);
         unwatchableTypes = Map.copyOf(unwatchableTypes);
     }
 
     /** Creates a snapshot without pods and unwatchable types. */
     public MemberSnapshot(Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
-        this(objects, Optional.empty(), synced, Map.of());
+        this(objects, Map.of(), synced, Map.of());
     }
 
     public Collection<Document> all(ResourceType type) {
@@ -51,31 +51,32 @@ public record MemberSnapshot(
 
     /** Returns the types that have been listed. */
     public Set<ResourceType> types() {
-        return pods.isEmpty()
-                ? objects.keySet()
-                : Sets.union(objects.keySet(), Set.of(ResourceType.PODS));
+        return objects.keySet();
     }
 
-    public Optional<PodRecord> findPod(ResourceKey key) {
+    public MemberSnapshot withPods(Map<ResourceKey, PodGroup> groups) {
+        return new MemberSnapshot(objects, groups, synced, unwatchableTypes);
+    }
+
+    public Optional<PodGroup> findPods(ResourceKey key) {
         return key.type().equals(ResourceType.PODS)
-                ? pods.map(all -> all.get(key))
+                ? Optional.ofNullable(pods.get(key))
                 : Optional.empty();
     }
 
-    /** Returns an object or, for a pod, {@link PodRecord#object}. */
+    /** Returns an object, or the reduced form of an orphaned pod. */
     public Optional<Document> find(ResourceKey key) {
-        if (pods.isPresent() && key.type().equals(ResourceType.PODS)) {
-            return findPod(key).flatMap(PodRecord::object);
-        }
-        return Optional.ofNullable(objects.getOrDefault(key.type(), Map.of()).get(key));
+        return Optional.ofNullable(objects.getOrDefault(key.type(), Map.of()).get(key))
+                .or(() ->
+                        findPods(key)
+                                .flatMap(group ->
+                                        OrphanedPods.reducedPod(
+                                                key, group.traits().orphanLabels())));
     }
 
     /** Returns the keys of the objects that differ in an earlier version. */
     public Set<ResourceKey> changedSince(MemberSnapshot before) {
-        Set<ResourceKey> changed =
-                new HashSet<>(
-                        PersistentMap.changedKeys(
-                                before.pods.orElse(Map.of()), pods.orElse(Map.of())));
+        Set<ResourceKey> changed = new HashSet<>(PersistentMap.changedKeys(before.pods, pods));
         for (ResourceType type : Sets.union(objects.keySet(), before.objects.keySet())) {
             changed.addAll(
                     PersistentMap.changedKeys(

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * A set of informer caches of one member, at most one for each type. One thread at a time starts
@@ -53,17 +53,32 @@ public final class MemberWatches implements AutoCloseable {
     }
 
     private final MemberConnection connection;
-    private final FleetCacheUsage fleetUsage;
+    private final Supplier<InformerCacheBudget> budgets;
     private volatile InformerCacheBudget budget;
     private final Map<ResourceType, Entry> watches = new ConcurrentHashMap<>();
     private final Set<ResourceType> requestedTypes = ConcurrentHashMap.newKeySet();
     private volatile Optional<ResourceWatch<PodRecord>> pods = Optional.empty();
 
     public MemberWatches(MemberConnection connection, FleetCacheUsage fleetUsage) {
+        this(
+                connection,
+                () ->
+                        new InformerCacheBudget(
+                                MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage));
+    }
+
+    /**
+     * @param budgets gives the budget at first, and after each {@link #close}
+     */
+    public MemberWatches(MemberConnection connection, Supplier<InformerCacheBudget> budgets) {
         this.connection = connection;
-        this.fleetUsage = fleetUsage;
-        this.budget =
-                new InformerCacheBudget(MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage);
+        this.budgets = budgets;
+        budget = budgets.get();
+    }
+
+    /** Returns a further set of watches within this one's budget. Close it with this one. */
+    public MemberWatches sharingBudget() {
+        return new MemberWatches(connection, this::budget);
     }
 
     /**
@@ -94,11 +109,10 @@ public final class MemberWatches implements AutoCloseable {
     /**
      * Starts to watch all pods as records. Their list is required, but snapshots go on without it.
      *
-     * @param reducer returns empty to ignore a pod
+     * @param keepsIdentities whether the records have the labels and addresses
      * @param onChange called after the first list, and after every later change; must not block
      */
-    public void watchPods(
-            BiFunction<ResourceKey, Document, Optional<PodRecord>> reducer, Runnable onChange) {
+    public void watchPods(boolean keepsIdentities, Runnable onChange) {
         if (pods.isEmpty()) {
             Runnable ifListed = () -> pods().ifPresent(_ -> onChange.run());
             pods =
@@ -106,7 +120,11 @@ public final class MemberWatches implements AutoCloseable {
                             .knownResource(ResourceType.PODS)
                             .map(resource ->
                                     ResourceWatch.ofPods(
-                                            connection, resource, reducer, budget, ifListed));
+                                            connection,
+                                            resource,
+                                            keepsIdentities,
+                                            budget,
+                                            ifListed));
             pods.ifPresent(ResourceWatch::start);
         }
     }
@@ -114,6 +132,14 @@ public final class MemberWatches implements AutoCloseable {
     /** Returns the cache of {@link #watchPods}; empty until they are listed. */
     public Optional<Map<ResourceKey, PodRecord>> pods() {
         return pods.filter(ResourceWatch::isSynced).map(ResourceWatch::objects);
+    }
+
+    /** Returns true if the pods and all required types are listed, and their watches are open. */
+    public boolean isWatching() {
+        return pods.filter(ResourceWatch::isWatching).isPresent()
+                && watches.values().stream()
+                        .filter(Entry::isRequired)
+                        .allMatch(entry -> entry.watch().isWatching());
     }
 
     /** Returns true if a watch has ended because the caches exceeded their memory budget. */
@@ -173,7 +199,7 @@ public final class MemberWatches implements AutoCloseable {
                                                         : failure.message())));
             }
         }
-        return new MemberSnapshot(objects, pods(), synced, unwatchable);
+        return new MemberSnapshot(objects, Map.of(), synced, unwatchable);
     }
 
     /**
@@ -189,9 +215,7 @@ public final class MemberWatches implements AutoCloseable {
     /** Returns true if an object is in a cache. */
     public boolean contains(ResourceKey key) {
         Entry entry = watches.get(key.type());
-        return entry == null
-                ? pods().orElse(Map.of()).containsKey(key)
-                : entry.watch().objects().containsKey(key);
+        return entry != null && entry.watch().objects().containsKey(key);
     }
 
     /** Copies the cache of one type. */
@@ -217,6 +241,6 @@ public final class MemberWatches implements AutoCloseable {
         pods.ifPresent(ResourceWatch::stop);
         pods = Optional.empty();
         requestedTypes.clear();
-        budget = new InformerCacheBudget(budget.maxBytes(), fleetUsage);
+        budget = budgets.get();
     }
 }

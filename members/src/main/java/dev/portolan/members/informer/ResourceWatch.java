@@ -104,14 +104,14 @@ public final class ResourceWatch<V> {
     static ResourceWatch<PodRecord> ofPods(
             MemberConnection connection,
             ApiCatalog.Resource resource,
-            BiFunction<ResourceKey, Document, Optional<PodRecord>> reducer,
+            boolean keepsIdentities,
             InformerCacheBudget budget,
             Runnable onChange) {
         return new ResourceWatch<>(
                 connection,
                 resource,
                 Scope.labelled(Map.of()),
-                reducer,
+                (key, pod) -> PodRecord.of(key, pod, keepsIdentities),
                 budget.maxBytes(),
                 budget::tryReplacePod,
                 onChange);
@@ -189,6 +189,11 @@ public final class ResourceWatch<V> {
     /** Returns true once the first list is in the cache. */
     boolean isSynced() {
         return informer.hasSynced() && !hasOverflowed();
+    }
+
+    /** Returns false while the informer lists, or waits to connect again. */
+    boolean isWatching() {
+        return isSynced() && informer.isWatching();
     }
 
     /**

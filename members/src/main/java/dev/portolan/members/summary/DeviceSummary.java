@@ -93,6 +93,16 @@ public record DeviceSummary(Optional<DeviceCatalog> catalog, Table<String, Strin
         return new DeviceSummary(Optional.of(new DeviceCatalog(classes, drivers)), stocks);
     }
 
+    static boolean isWithinLimits(DeviceCatalog catalog) {
+        return catalog.classes().toString().length() <= MAX_CHARS
+                && catalog.drivers().size() <= MAX_DRIVERS
+                && catalog.drivers().stream()
+                        .map(DeviceCatalog.Driver::models)
+                        .allMatch(models ->
+                                models.size() <= MAX_MODELS
+                                        && models.toString().length() <= MAX_CHARS);
+    }
+
     /** Only the latest generation of a pool counts. */
     private static ListMultimap<String, Device> devicesByDriver(Collection<Document> slices) {
         Function<Document, List<String>> poolOf =
@@ -181,7 +191,7 @@ public record DeviceSummary(Optional<DeviceCatalog> catalog, Table<String, Strin
     }
 
     /** Returns the pod that is charged with a ResourceClaim: the first that uses it. */
-    public static Optional<ResourceKey> holderOf(Document claim) {
+    static Optional<ResourceKey> holderOf(Document claim) {
         return claim.items("status", "reservedFor").stream()
                 .filter(user -> user.path("resource").asText().equals("pods"))
                 .findFirst()
@@ -191,7 +201,7 @@ public record DeviceSummary(Optional<DeviceCatalog> catalog, Table<String, Strin
     }
 
     /** Returns the devices that are allocated to a ResourceClaim. */
-    public static ResourceVector allocatedTo(Document claim) {
+    static ResourceVector allocatedTo(Document claim) {
         return new ResourceVector(
                 Millicores.ZERO,
                 Bytes.ZERO,

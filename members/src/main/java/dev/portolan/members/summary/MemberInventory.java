@@ -37,8 +37,14 @@ public record MemberInventory(
      * @param afterwards its free resources once they have ended
      * @param owners their top-level owners
      */
-    public record Release(
-            ResourceVector free, ResourceVector afterwards, Set<ResourceKey> owners) {}
+    public record Release(ResourceVector free, ResourceVector afterwards, Set<ResourceKey> owners) {
+        public Release {
+            // An all-zero vector is omitted from the JSON, so it arrives as null.
+            free = free == null ? ResourceVector.ZERO : free;
+            afterwards = afterwards == null ? ResourceVector.ZERO : afterwards;
+            owners = Set.copyOf(owners);
+        }
+    }
 
     public MemberInventory {
         apis = Set.copyOf(apis);

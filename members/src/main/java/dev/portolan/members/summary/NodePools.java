@@ -70,6 +70,12 @@ final class NodePools {
                 .toList();
     }
 
+    static boolean isWithinLimits(NodePool pool) {
+        return pool.labels().size() + pool.mixedLabels().size() <= MAX_LABELS
+                && pool.mixedLabels().values().stream()
+                        .allMatch(values -> values.size() <= MAX_MIXED_VALUES);
+    }
+
     private static Node read(Document node) {
         Map<String, String> labels = new HashMap<>(node.labels());
         labels.put(NodePool.NAME_FIELD, node.name());

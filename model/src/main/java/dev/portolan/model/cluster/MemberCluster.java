@@ -31,6 +31,9 @@ public record MemberCluster(
     /** Condition type: False while the objects of a new member are read, and then absent. */
     public static final String LISTED = "Listed";
 
+    /** Condition type: the agent's summary of nodes and pods is fresh and valid. */
+    public static final String SUMMARY_ACCEPTED = "SummaryAccepted";
+
     /** Condition type: the member's agent renews its heartbeat. */
     public static final String AGENT_READY = "AgentReady";
 

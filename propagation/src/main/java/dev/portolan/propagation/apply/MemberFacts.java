@@ -44,6 +44,17 @@ public record MemberFacts(
         orphanedWorkloads = PersistentSet.copyOf(orphanedWorkloads);
     }
 
+    public MemberFacts withAdoptable(Map<String, Integer> replicas) {
+        return new MemberFacts(
+                syncedTypes,
+                unwatchableTypes,
+                autoscalers,
+                replicas,
+                volumeClaims,
+                usedObjects,
+                orphanedWorkloads);
+    }
+
     /** Returns true if the member is known not to serve a type. */
     public boolean isUnserved(ResourceType type) {
         WatchFailure failure = unwatchableTypes.get(type);

@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.informer.OrphanedPods;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;

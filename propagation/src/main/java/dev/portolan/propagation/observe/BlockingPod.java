@@ -3,7 +3,7 @@ package dev.portolan.propagation.observe;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.members.UpdateLimits;
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.StatefulSetOrdinals;
@@ -25,19 +25,21 @@ import java.util.function.Predicate;
 public record BlockingPod(String name, String uid, boolean isAbandoned) {
 
     /** Returns the blocking pods of a copy, by name; none if it is no StatefulSet. */
-    static List<BlockingPod> find(Document copy, List<PodRecord> pods) {
+    static List<BlockingPod> find(Document copy, List<PodGroup> pods) {
         if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
                 || !copy.text("spec", "updateStrategy", "type").equals("RollingUpdate")) {
             return List.of();
         }
         String current = copy.text("status", "currentRevision");
-        Predicate<PodRecord> isAbandoned =
+        Predicate<PodGroup> isAbandoned =
                 pod ->
                         StatefulSetOrdinals.partition(copy) == 0
                                 && !pod.spec().revision().equals(current);
         return pods.stream()
                 .filter(pod -> blocks(pod, copy))
-                .map(pod -> new BlockingPod(pod.name(), pod.uid(), isAbandoned.test(pod)))
+                .map(pod ->
+                        new BlockingPod(
+                                pod.traits().name(), pod.traits().uid(), isAbandoned.test(pod)))
                 .sorted(Comparator.comparing(BlockingPod::name))
                 .toList();
     }
@@ -46,21 +48,21 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
      * Returns the pod that must go before a renumbered copy has room for its next one. Under {@code
      * OrderedReady}, Kubernetes keeps the pods outside the range until all within it are ready.
      */
-    static Optional<BlockingPod> findSurplus(Document copy, List<PodRecord> pods) {
+    static Optional<BlockingPod> findSurplus(Document copy, List<PodGroup> pods) {
         int replicas = copy.at("spec", "replicas").asInt(1);
 
         if (!copy.text("spec", "podManagementPolicy").equals("OrderedReady")
-                || pods.stream().anyMatch(PodRecord::isTerminating)
-                || pods.stream().filter(PodRecord::isServing).count() < replicas) {
+                || pods.stream().anyMatch(PodGroup::isTerminating)
+                || PodGroup.count(pods, PodGroup::isServing) < replicas) {
             return Optional.empty();
         }
         return pods.stream()
                 .filter(pod -> isOutOfRange(pod, copy))
                 .max(Comparator.comparing(pod -> ordinalOf(pod).orElseThrow()))
-                .map(pod -> new BlockingPod(pod.name(), pod.uid(), false));
+                .map(pod -> new BlockingPod(pod.traits().name(), pod.traits().uid(), false));
     }
 
-    static boolean isOutOfRange(PodRecord pod, Document copy) {
+    static boolean isOutOfRange(PodGroup pod, Document copy) {
         int start = StatefulSetOrdinals.start(copy);
         return ordinalOf(pod)
                 .filter(n -> n < start || n - start >= copy.at("spec", "replicas").asInt(1))
@@ -68,22 +70,22 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
     }
 
     /** See {@link PodEvidence#hasOldPod}. */
-    static boolean hasOldPod(Document copy, List<PodRecord> pods) {
+    static boolean hasOldPod(Document copy, List<PodGroup> pods) {
         int counted = copy.at("status", "replicas").asInt();
         if (counted <= copy.at("spec", "replicas").asInt(1)) {
             return false;
         }
         Document unlimited = UpdateLimits.lift(copy);
         // The old pod may have just gone, while the status still counts it as available.
-        return counted > pods.size()
+        return counted > PodGroup.count(pods)
                 || pods.stream().anyMatch(pod -> isOld(pod, unlimited) && !isOutOfRange(pod, copy));
     }
 
-    private static boolean blocks(PodRecord pod, Document copy) {
+    private static boolean blocks(PodGroup pod, Document copy) {
         return !pod.isReady() && isOld(pod, copy);
     }
 
-    private static boolean isOld(PodRecord pod, Document copy) {
+    private static boolean isOld(PodGroup pod, Document copy) {
         return !pod.isTerminating()
                 && !pod.spec().revision().isEmpty()
                 && !pod.spec().revision().equals(copy.text("status", "updateRevision"))
@@ -91,14 +93,15 @@ public record BlockingPod(String name, String uid, boolean isAbandoned) {
     }
 
     /** The pods below the partition keep their revision. */
-    private static boolean isToBeUpdated(PodRecord pod, Document copy) {
+    private static boolean isToBeUpdated(PodGroup pod, Document copy) {
         int first = StatefulSetOrdinals.start(copy) + StatefulSetOrdinals.partition(copy);
         return ordinalOf(pod).filter(n -> n >= first).isPresent();
     }
 
-    private static Optional<Integer> ordinalOf(PodRecord pod) {
+    private static Optional<Integer> ordinalOf(PodGroup pod) {
         return Optional.ofNullable(
-                Ints.tryParse(pod.name().substring(pod.name().lastIndexOf('-') + 1)));
+                Ints.tryParse(
+                        pod.traits().name().substring(pod.traits().name().lastIndexOf('-') + 1)));
     }
 
     /** Returns true if the member's pod of this name is still this one, and still not ready. */

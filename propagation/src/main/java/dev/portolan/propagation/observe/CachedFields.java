@@ -5,14 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.informer.PodRecord;
-import dev.portolan.members.summary.InventoryCollector;
+import dev.portolan.members.informer.OrphanedPods;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -30,20 +28,7 @@ final class CachedFields {
 
     private CachedFields() {}
 
-    /** Returns the record of a pod; empty for one that has ended and has no template. */
-    static Optional<PodRecord> reducePod(ResourceKey key, Document pod, FederationUid federation) {
-        if (isPropagated(pod, federation) && !ManagedMetadata.contentDigest(pod).isEmpty()) {
-            return Optional.of(PodRecord.of(key, pod, Optional.of(pod.pack())));
-        }
-        ObjectNode orphan = reduceMetadata(pod);
-        OrphanedPods.retain(ResourceType.PODS, pod, orphan);
-        Optional<Document> kept =
-                Optional.of(Document.wrap(orphan))
-                        .filter(found -> OrphanedPods.formerOwner(found).isPresent());
-        return Optional.of(PodRecord.of(key, pod, kept)).filter(record -> !record.hasEnded());
-    }
-
-    /** Returns the part of any other object to cache, if any. */
+    /** Returns the part of an object to cache, if any. */
     static Optional<Document> reduce(ResourceType type, Document object, FederationUid federation) {
         return select(type, object, isPropagated(object, federation)).map(Document::pack);
     }
@@ -55,8 +40,9 @@ final class CachedFields {
 
     private static Optional<Document> select(
             ResourceType type, Document object, boolean isPropagated) {
-        if (type.equals(ResourceType.NODES)) {
-            return Optional.of(InventoryCollector.reduceNode(object));
+        if (type.equals(ResourceType.PODS)) {
+            return Optional.of(object)
+                    .filter(pod -> isPropagated && !ManagedMetadata.contentDigest(pod).isEmpty());
         }
         if (type.equals(ResourceType.ENDPOINT_SLICES)
                 && object.namespace().equals(Namespace.SYSTEM)
@@ -109,7 +95,14 @@ final class CachedFields {
                     WorkloadReport.DESIRED_REPLICAS);
         }
         copyFields(object.at("spec"), root.putObject("spec"), "replicas", "ordinals");
-        copyFields(object.at("status"), root.putObject("status"), "phase", "succeeded", "failed");
+        copyFields(
+                object.at("status"),
+                root.putObject("status"),
+                "phase",
+                "active",
+                "ready",
+                "succeeded",
+                "failed");
         UsedObjectIndex.retain(type, object, root);
         OrphanedPods.retain(type, object, root);
         PodAdoptionRule.retain(type, object, root);

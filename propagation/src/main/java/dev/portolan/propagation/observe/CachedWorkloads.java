@@ -1,19 +1,23 @@
 package dev.portolan.propagation.observe;
 
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.autoscale.MemberWorkloads;
+import dev.portolan.model.autoscale.ObservedPod;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The workloads of a Ready member, from informer caches that are in sync.
  *
  * @param cachedPods the pods that have not terminated, by their top-level owner
  */
-record CachedWorkloads(MemberView view, Map<ResourceKey, List<PodRecord>> cachedPods)
+record CachedWorkloads(
+        MemberView view, Map<ResourceKey, List<PodGroup>> cachedPods, CopyPodReader reader)
         implements MemberWorkloads {
 
     @Override
@@ -27,13 +31,19 @@ record CachedWorkloads(MemberView view, Map<ResourceKey, List<PodRecord>> cached
             return Copy.NONE;
         }
         return new Copy(
-                cachedPods.getOrDefault(template, List.of()).stream()
-                        .map(PodRecord::toObserved)
-                        .toList(),
                 Optional.ofNullable(view.workloads().get(template))
                         .map(WorkloadReport::ready)
                         .orElse(0),
                 Optional.ofNullable(view.facts().autoscalers().get(template)),
                 view.autoscaledReplicas(template));
+    }
+
+    @Override
+    public CompletableFuture<List<ObservedPod>> readPods(ResourceKey template) {
+        List<PodGroup> groups = cachedPods.getOrDefault(template, List.of());
+        Document copy = view.managedObjects().get(template);
+        return copy == null || groups.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : reader.read(template, copy, groups);
     }
 }

@@ -3,6 +3,7 @@ package dev.portolan.propagation.observe;
 import com.google.common.math.IntMath;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -24,18 +25,18 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
 
     private static final String DAEMON_SET_ANNOTATION = "deprecated.daemonset.template.generation";
 
-    static ContainerTrouble of(Document copy, List<PodRecord> pods, MemberSnapshot snapshot) {
-        List<PodRecord.State> current =
+    static ContainerTrouble of(Document copy, List<PodGroup> pods, MemberSnapshot snapshot) {
+        List<PodGroup> current =
                 pods.stream()
                         .filter(pod -> !pod.isTerminating() && isCurrent(pod, copy, snapshot))
-                        .map(PodRecord::state)
                         .toList();
         return new ContainerTrouble(
                 current.stream()
-                        .mapToInt(PodRecord.State::restarts)
+                        .mapToInt(pod ->
+                                IntMath.saturatedMultiply(pod.state().restarts(), pod.count()))
                         .reduce(0, IntMath::saturatedAdd),
                 current.stream()
-                        .map(PodRecord.State::imageFailure)
+                        .map(pod -> pod.state().imageFailure())
                         .filter(failure -> !failure.isEmpty())
                         .min(Comparator.naturalOrder())
                         .orElse(""),
@@ -43,9 +44,8 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
     }
 
     /** Returns only the failure, so that a restart does not change the workload's report. */
-    static ContainerTrouble failureOf(
-            Document copy, List<PodRecord> pods, MemberSnapshot snapshot) {
-        List<PodRecord> failing =
+    static ContainerTrouble failureOf(Document copy, List<PodGroup> pods, MemberSnapshot snapshot) {
+        List<PodGroup> failing =
                 pods.stream().filter(pod -> !pod.state().imageFailure().isEmpty()).toList();
         return failing.isEmpty()
                 ? NONE
@@ -53,19 +53,20 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
     }
 
     /** Counts the pods of earlier templates that are not ready. */
-    static int countUnreadyOldPods(Document copy, List<PodRecord> pods, MemberSnapshot snapshot) {
+    static int countUnreadyOldPods(Document copy, List<PodGroup> pods, MemberSnapshot snapshot) {
         // A paused Deployment keeps the revision of its last ReplicaSet.
         boolean areAllOld =
                 copy.at("status", "updatedReplicas").asInt() == 0
                         && copy.at("spec", "paused").asBoolean();
-        return (int)
-                pods.stream()
-                        .filter(pod -> !pod.isReady() && !pod.isTerminating())
-                        .filter(pod -> areAllOld || !isCurrent(pod, copy, snapshot))
-                        .count();
+        return PodGroup.count(
+                pods,
+                pod ->
+                        !pod.isReady()
+                                && !pod.isTerminating()
+                                && (areAllOld || !isCurrent(pod, copy, snapshot)));
     }
 
-    private static boolean isCurrent(PodRecord pod, Document copy, MemberSnapshot snapshot) {
+    private static boolean isCurrent(PodGroup pod, Document copy, MemberSnapshot snapshot) {
         PodRecord.Owner owner = pod.spec().owner().orElse(null);
         if (owner == null) {
             return false;
@@ -85,7 +86,7 @@ public record ContainerTrouble(int restarts, String failure, List<BlockingPod> b
         };
     }
 
-    private static boolean hasRevision(PodRecord pod, String revision) {
+    private static boolean hasRevision(PodGroup pod, String revision) {
         return !revision.isEmpty() && pod.spec().revision().equals(revision);
     }
 

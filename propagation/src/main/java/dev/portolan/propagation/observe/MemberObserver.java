@@ -14,10 +14,12 @@ import dev.portolan.members.health.ProbedMember;
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.informer.MemberWatches;
 import dev.portolan.members.informer.MemberWatches.SyncRequirement;
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.ResourceWatch;
 import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.members.summary.InventoryCollector;
+import dev.portolan.members.summary.MemberSummary;
+import dev.portolan.members.summary.SummarySource;
 import dev.portolan.model.autoscale.MemberWorkloads;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.Gateway;
@@ -26,12 +28,12 @@ import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
-import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.CustomKind;
+import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
 import dev.portolan.propagation.apply.DesiredObject;
@@ -47,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -59,7 +62,6 @@ import java.util.function.Consumer;
 public final class MemberObserver implements ProbedMember, AutoCloseable {
     private static final Set<ResourceType> UNFILTERED_TYPES =
             Set.of(
-                    ResourceType.NODES,
                     ResourceType.NAMESPACES,
                     ResourceType.SERVICES,
                     ResourceType.ENDPOINT_SLICES,
@@ -72,6 +74,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     ResourceType.SERVICE_EXPORTS);
     private static final Set<ResourceType> LABEL_FILTERED_TYPES =
             Set.of(
+                    ResourceType.PODS,
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SECRETS,
                     ResourceType.SERVICE_ACCOUNTS,
@@ -102,6 +105,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Never shrinks, so that no tenant can cause one list after another. Guarded by this. */
     private final Set<ResourceType> routeTypes = new HashSet<>();
 
+    private final SummaryLag lag = new SummaryLag();
+    private final CopyPodReader copyPods;
+
     private volatile boolean closed;
     private volatile boolean connected;
     private volatile boolean current;
@@ -111,9 +117,19 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Absent if the next observation must start from nothing. Guarded by this. */
     private @Nullable MemberViewUpdater updater;
 
-    private volatile Map<ResourceKey, List<PodRecord>> podsByWorkload = Map.of();
+    /** Guarded by this. */
+    private final SummarySource summaries;
+
+    /** The result of the last direct look at the nodes, while no summary is current. */
+    private volatile boolean lacksReadyNode;
+
+    /** The summary of the last observation. */
+    private volatile MemberSummary summary = MemberSummary.EMPTY;
+
+    private volatile Map<ResourceKey, List<PodGroup>> podsByWorkload = Map.of();
 
     /**
+     * @param reads runs the requests of {@link #workloads}
      * @param warnings receives a reason and a message, for an invalid inventory or a truncated
      *     namespace
      * @param mayList returns true if the watches may start; asked again at each probe
@@ -127,6 +143,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             FederationUid federation,
             MembersOptions options,
             InstantSource clock,
+            Executor reads,
             BiConsumer<String, String> warnings,
             BooleanSupplier mayList,
             Runnable onChange,
@@ -139,6 +156,8 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         this.federation = federation;
         this.warnings = warnings;
         this.clock = clock;
+
+        copyPods = new CopyPodReader(connection, reads, clock);
         this.isLarge =
                 stored.stream()
                                 .flatMap(member -> member.status().nodeShapes().stream())
@@ -147,6 +166,13 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                         >= LARGE_MEMBER_NODES;
         this.probation = new ReadinessProbation(options.probationPeriod());
         this.watches = new MemberWatches(connection, statusCache.cacheUsage());
+        summaries =
+                new SummarySource(
+                        connection,
+                        watches,
+                        statusCache.cacheUsage(),
+                        options.heartbeatTimeout(),
+                        onChange);
     }
 
     @Override
@@ -160,8 +186,17 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             version = serverVersion;
             discovered = catalog;
             watches.dropUnserved();
+            synchronized (this) {
+                summaries.rediscover();
+            }
             onChange.run();
         }
+        lacksReadyNode = isBlind() && SummarySource.lacksReadyNode(connection);
+    }
+
+    /** An agent dies with the last node, so the loss of all must show without a summary. */
+    private synchronized boolean isBlind() {
+        return summaries.isBlind(clock.instant());
     }
 
     @Override
@@ -195,14 +230,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     SyncRequirement.SEPARATE,
                     () -> announce(type));
         }
-        // Edits wait for the other lists, which a long one of pods would slow. So a new leader
-        // starts that last.
-        if (!isLarge || statusCache.view(connection.member()).observed()) {
-            watchPods();
-        }
+        summaries.start(clock.instant());
         boolean isNew = !connected;
         connected = true;
-        if (isNew || probation.isDueToEnd(clock.instant())) {
+        // No event marks the moment at which a summary becomes stale.
+        if (isNew || probation.isDueToEnd(clock.instant()) || summaries.isDue(clock.instant())) {
             onChange.run();
         }
         return true;
@@ -210,12 +242,17 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     @Override
     public synchronized void disconnect() {
-        probation.recordOutage(watches.pods().filter(_ -> current).map(Map::values));
+        probation.recordOutage(Optional.of(summary.groups().values()).filter(_ -> current));
         connected = false;
         current = false;
         updater = null;
-        watches.close();
+        closeWatches();
         MemberPort.WATCHED_TYPES.forEach(this::announce);
+    }
+
+    private void closeWatches() {
+        summaries.close();
+        watches.close();
     }
 
     /** Returns the cache of one of the {@link MemberPort#WATCHED_TYPES}, if it is complete. */
@@ -253,19 +290,14 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     }
 
     @Override
-    public Optional<ProbeFailure> failure() {
-        List<Document> nodes = watches.all(ResourceType.NODES);
-        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(ObjectFields::isReady)) {
+    public synchronized Optional<ProbeFailure> failure() {
+        if (isBlind() ? lacksReadyNode : current && summary.nodes().lacksReadyNode()) {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.NoReadyNodes,
                             "the API server answers, but no node is Ready"));
         }
-        return watches.listFailure();
-    }
-
-    private void watchPods() {
-        watches.watchPods((key, pod) -> CachedFields.reducePod(key, pod, federation), onChange);
+        return watches.listFailure().or(summaries::listFailure);
     }
 
     private void watch(ResourceType type, Map<String, String> labels, SyncRequirement requirement) {
@@ -285,7 +317,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
      * its objects.
      */
     private synchronized void dropOverflowedWatches() {
-        if (watches.hasOverflowed()) {
+        if (watches.hasOverflowed() || summaries.hasOverflowed()) {
             disconnect();
         }
     }
@@ -296,18 +328,25 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
      */
     private synchronized void checkTruncatedNamespaces() {
         if (connected && watches.budget().shouldRelist()) {
-            watches.close(); // only a relist recovers the dropped objects
+            closeWatches(); // only a relist recovers the dropped objects
             connect();
         }
-        for (Namespace namespace : watches.budget().truncatedNamespaces()) {
+        for (Namespace namespace : truncatedNamespaces()) {
             warnings.accept(
                     SkippedObjectReporter.REASON,
                     "namespace "
                             + namespace
-                            + " exceeds its share of the control node's memory, so some of its"
-                            + " objects are not observed; delete objects, or raise the Java heap"
-                            + " size");
+                            + " exceeds its share of the memory of the "
+                            + (watches.budget().truncatedNamespaces().contains(namespace)
+                                    ? "control node"
+                                    : "agent")
+                            + ", so some of its objects are not observed; delete objects, or raise"
+                            + " the Java heap size");
         }
+    }
+
+    private Set<Namespace> truncatedNamespaces() {
+        return Sets.union(watches.budget().truncatedNamespaces(), summary.truncatedNamespaces());
     }
 
     private Map<String, String> federationSelector() {
@@ -317,7 +356,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Returns true if a type is watched even while no object of that type is propagated. */
     public static boolean alwaysWatches(ResourceType type) {
         return UNFILTERED_TYPES.contains(type)
-                || type.equals(ResourceType.PODS)
                 || LABEL_FILTERED_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || InventoryCollector.OPTIONAL_TYPES.contains(type)
@@ -332,6 +370,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
      *
      * @param routes the Ingresses and routes that GlobalNames lead to
      * @param appliedTypes additional types of which the member may hold propagated objects
+     * @param hasPodNetwork whether other members may reach its pods at their own addresses
      */
     public record Context(
             DesiredState desiredState,
@@ -339,7 +378,15 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             Set<ResourceKey> routes,
             Optional<Gateway> gateway,
             Set<ResourceType> appliedTypes,
-            AdoptionScope adoption) {}
+            AdoptionScope adoption,
+            boolean hasPodNetwork) {
+
+        boolean needsPodAddresses() {
+            return hasPodNetwork
+                    && Sets.union(appliedTypes, desiredState.types())
+                            .contains(ResourceType.NETWORK_POLICIES);
+        }
+    }
 
     /**
      * Updates the member's view from the informer caches.
@@ -353,22 +400,36 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         var rules = new WorkloadRules(context.adoption(), context.desiredState().customKinds());
         watchPropagatedTypes(context, rules);
         MemberSnapshot snapshot = watches.snapshot();
-        boolean lacksPods = snapshot.pods().isEmpty();
-        if (!snapshot.synced() || (lacksPods && statusCache.view(connection.member()).observed())) {
+        Instant now = clock.instant();
+        MemberView before = statusCache.view(connection.member());
+
+        // Edits wait for the other lists, which a long one of pods would slow. So a new leader
+        // starts that last.
+        SummarySource.Reading reading =
+                summaries.update(
+                        context.needsPodAddresses(),
+                        !isLarge || before.observed() || snapshot.synced(),
+                        now);
+        statusCache.updateIfPresent(
+                connection.member(), view -> view.withSummary(reading.status()));
+        boolean lacksPods = reading.summary().isEmpty();
+        if (!snapshot.synced() || (lacksPods && before.observed())) {
             return false;
         }
-        Instant now = clock.instant();
+        MemberSummary counts = reading.summary().orElse(MemberSummary.EMPTY);
         MemberViewUpdater views =
                 updater == null || !updater.rules().equals(rules) || probation.isDueToEnd(now)
                         ? new MemberViewUpdater(
                                 connection.member(), federation, rules, probation::readyLimit)
                         : updater;
         updater = null; // An updater that throws is not used again.
-        snapshot.pods().ifPresent(pods -> probation.recordObservation(pods.values(), now));
+        reading.summary()
+                .ifPresent(_ -> probation.recordObservation(counts.groups().values(), now));
         MemberView.Observation observation =
                 views.next(
                         new MemberViewUpdater.Input(
-                                snapshot,
+                                snapshot.withPods(counts.groups()),
+                                counts.nodes(),
                                 context.desiredState(),
                                 context.exports(),
                                 context.routes(),
@@ -379,17 +440,19 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         if (lacksPods) {
             statusCache.update(
                     connection.member(), view -> view.withPreliminary(Optional.of(observation)));
-            watchPods();
             return false;
         }
+        summary = counts;
         podsByWorkload = views.podsByWorkload();
+        MemberView.Observation corrected =
+                lag.correct(observation, reading, key -> runsAlone(key, context.desiredState()));
         warnOfUnreadableRoutes(context, snapshot);
         String previousReason = statusCache.view(connection.member()).quarantineReason();
         statusCache.update(
                 connection.member(),
                 view ->
-                        view.withObservation(observation)
-                                .withTruncatedNamespaces(watches.budget().truncatedNamespaces()));
+                        view.withObservation(corrected)
+                                .withTruncatedNamespaces(truncatedNamespaces()));
         current = true;
         String quarantineReason = statusCache.view(connection.member()).quarantineReason();
         if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {
@@ -398,6 +461,19 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
         return true;
+    }
+
+    /** A Job or StatefulSet may have been deleted, and be created again in a moment. */
+    private boolean runsAlone(ResourceKey key, DesiredState desired) {
+        return JobOutcome.appliesTo(key.type())
+                || key.type().equals(ResourceType.STATEFUL_SETS)
+                || desired.byKey()
+                        .find(key)
+                        .filter(object ->
+                                object.runsOnce()
+                                        || object.hasSingleWriter()
+                                        || object.in(connection.member()).hasSingleWriter())
+                        .isPresent();
     }
 
     /**
@@ -427,9 +503,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             if ((kinds.containsKey(type) || routeTypes.contains(type)) && !alwaysWatches(type)) {
                 watches.dropIfOutdated(type, labels);
             }
-            if (!type.equals(ResourceType.PODS)) {
-                watch(type, labels, SyncRequirement.OPTIONAL);
-            }
+            watch(type, labels, SyncRequirement.OPTIONAL);
         }
     }
 
@@ -455,8 +529,8 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Returns the member's workloads; empty unless it is Ready and its caches are in sync. */
     public Optional<MemberWorkloads> workloads() {
         MemberView view = statusCache.view(connection.member());
-        return current && view.isReady() && watches.pods().isPresent()
-                ? Optional.of(new CachedWorkloads(view, podsByWorkload))
+        return current && view.isReady()
+                ? Optional.of(new CachedWorkloads(view, podsByWorkload, copyPods))
                 : Optional.empty();
     }
 

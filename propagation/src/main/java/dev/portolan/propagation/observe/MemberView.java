@@ -4,6 +4,7 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.informer.PodIdentity;
 import dev.portolan.members.summary.MemberInventory;
+import dev.portolan.members.summary.SummaryStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
@@ -44,6 +45,7 @@ import java.util.Set;
  * @param onCordonedNodes the workloads with a pod that a node drain has yet to evict
  * @param truncatedNamespaces the namespaces of which the caches have dropped objects
  * @param pods the pods of each workload that this federation manages
+ * @param summary the verdict on the agent's summary
  * @param preliminary the other objects, while this leader lists the pods for the first time
  */
 @RecordBuilder
@@ -68,6 +70,7 @@ public record MemberView(
         Set<ResourceKey> onCordonedNodes,
         Set<Namespace> truncatedNamespaces,
         Map<ResourceKey, List<PodIdentity>> pods,
+        SummaryStatus summary,
         Optional<Observation> preliminary)
         implements MemberViewBuilder.With {
     /** The types of which {@link #localObjects} has every object, whoever wrote it. */
@@ -93,6 +96,7 @@ public record MemberView(
     }
 
     /** The part of a view that comes from the member's objects. */
+    @RecordBuilder
     public record Observation(
             MemberInventory.Validation inventory,
             Set<Namespace> namespaces,
@@ -102,7 +106,8 @@ public record MemberView(
             Map<ServiceRef, MemberService> services,
             MemberFacts facts,
             Set<ResourceKey> onCordonedNodes,
-            Map<ResourceKey, List<PodIdentity>> pods) {}
+            Map<ResourceKey, List<PodIdentity>> pods)
+            implements MemberViewObservationBuilder.With {}
 
     static MemberView unknown(ClusterName member) {
         return new MemberView(
@@ -126,6 +131,7 @@ public record MemberView(
                 Set.of(),
                 Set.of(),
                 Map.of(),
+                SummaryStatus.UNKNOWN,
                 Optional.empty());
     }
 

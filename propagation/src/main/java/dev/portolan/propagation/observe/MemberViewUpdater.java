@@ -7,9 +7,10 @@ import com.google.common.collect.Sets;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodIdentity;
-import dev.portolan.members.informer.PodRecord;
 import dev.portolan.members.summary.InventoryCollector;
+import dev.portolan.members.summary.NodeSummary;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.Removal;
@@ -55,6 +56,7 @@ final class MemberViewUpdater {
      */
     record Input(
             MemberSnapshot snapshot,
+            NodeSummary nodes,
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
             Set<ResourceKey> routes,
@@ -65,12 +67,11 @@ final class MemberViewUpdater {
     private final ClusterName member;
     private final FederationUid federation;
     private final WorkloadRules rules;
-    private final ToIntFunction<List<PodRecord>> readyLimit;
+    private final ToIntFunction<List<PodGroup>> readyLimit;
     private final AdoptableIndex adoptable;
     private final RouteReports routes;
     private final OrphanIndex orphans = new OrphanIndex();
     private final PodIndex pods = new PodIndex();
-    private final CordonIndex cordons = new CordonIndex();
     private final UsedObjectIndex usedObjects = new UsedObjectIndex();
     private final InventoryCollector inventory = new InventoryCollector();
 
@@ -84,6 +85,7 @@ final class MemberViewUpdater {
     private Input input =
             new Input(
                     MemberSnapshot.EMPTY,
+                    NodeSummary.EMPTY,
                     DesiredState.EMPTY,
                     Map.of(),
                     Set.of(),
@@ -96,6 +98,7 @@ final class MemberViewUpdater {
     private PersistentMap<ResourceKey, Document> localObjects = PersistentMap.empty();
     private PersistentMap<ServiceRef, MemberService> services = PersistentMap.empty();
     private PersistentMap<ResourceKey, List<PodIdentity>> identities = PersistentMap.empty();
+    private PersistentSet<ResourceKey> onCordonedNodes = PersistentSet.empty();
     private MemberFacts facts = MemberFacts.NONE;
 
     /**
@@ -106,7 +109,7 @@ final class MemberViewUpdater {
             ClusterName member,
             FederationUid federation,
             WorkloadRules rules,
-            ToIntFunction<List<PodRecord>> readyLimit) {
+            ToIntFunction<List<PodGroup>> readyLimit) {
         this.member = member;
         this.federation = federation;
         this.readyLimit = readyLimit;
@@ -134,12 +137,6 @@ final class MemberViewUpdater {
 
         PodIndex.Affected affected = pods.update(next.snapshot(), changed);
 
-        Stream.concat(
-                        affected.nodes().stream(),
-                        changed.stream()
-                                .filter(key -> key.type().equals(ResourceType.NODES))
-                                .map(ResourceKey::name))
-                .forEach(node -> cordons.update(node, next.snapshot(), pods));
         outdated.addAll(affected.rootOwners());
         // The first observation covers all that the member has, so it skips the rest of the
         // federation.
@@ -153,7 +150,8 @@ final class MemberViewUpdater {
         }
         outdated.forEach(this::updateWorkload);
         for (ResourceKey pod : affected.pods()) {
-            usedObjects.onPodChanged(before.snapshot().findPod(pod), next.snapshot().findPod(pod));
+            usedObjects.onPodChanged(
+                    before.snapshot().findPods(pod), next.snapshot().findPods(pod));
             recount(pod);
         }
 
@@ -173,21 +171,26 @@ final class MemberViewUpdater {
                         adoptable.replicas(),
                         orphans.workloads());
         return new MemberView.Observation(
-                inventory.collect(next.snapshot(), next.version(), next.apis()),
+                inventory.collect(
+                        next.snapshot(),
+                        next.nodes(),
+                        pods::rootOwnerOf,
+                        next.version(),
+                        next.apis()),
                 namespaces,
                 workloads,
                 managedObjects,
                 localObjects,
                 services,
                 facts,
-                cordons.owners(),
+                onCordonedNodes,
                 identities);
     }
 
     /**
      * Returns the pods of the last observation, by their top-level owner. The result is immutable.
      */
-    Map<ResourceKey, List<PodRecord>> podsByWorkload() {
+    Map<ResourceKey, List<PodGroup>> podsByWorkload() {
         return pods.byWorkload();
     }
 
@@ -255,21 +258,29 @@ final class MemberViewUpdater {
     }
 
     private void recount(ResourceKey pod) {
-        inventory.onPodChanged(pod, pods.loadOf(pod, foreignOwners));
+        inventory.onForeignChanged(
+                pod,
+                input.snapshot()
+                        .findPods(pod)
+                        .filter(_ -> foreignOwners.contains(pods.rootOwnerOf(pod))));
     }
 
     private void updateWorkload(ResourceKey key) {
         adoptable.onStrayChanged(
                 key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
         orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
-        Map<ResourceKey, PodRecord> all = pods.ownedBy(key);
+        Map<ResourceKey, PodGroup> all = pods.ownedBy(key);
         boolean isPlaced = !all.isEmpty() && isPlaced(key);
         // The pods of other workloads are only counted, so a change of one visits no other.
-        List<PodRecord> owned =
+        List<PodGroup> owned =
                 isPlaced || managedObjects.containsKey(key) ? List.copyOf(all.values()) : List.of();
         List<PodIdentity> addressed =
                 isPlaced
-                        ? owned.stream().flatMap(pod -> pod.identity().stream()).toList()
+                        ? owned.stream()
+                                .flatMap(pod -> pod.identities().entrySet().stream())
+                                .sorted(Map.Entry.comparingByKey())
+                                .map(Map.Entry::getValue)
+                                .toList()
                         : List.of();
         identities =
                 addressed.isEmpty() ? identities.without(key) : identities.with(key, addressed);
@@ -277,7 +288,15 @@ final class MemberViewUpdater {
         if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
             all.keySet().forEach(this::recount);
         }
-        List<PodRecord> running = owned.stream().filter(pod -> !pod.node().isEmpty()).toList();
+        onCordonedNodes =
+                onCordonedNodes.updated(
+                        key,
+                        owned.stream()
+                                .anyMatch(pod ->
+                                        pod.traits().binding() == PodGroup.Binding.CORDONED
+                                                && !pod.isTerminating()));
+
+        List<PodGroup> running = owned.stream().filter(PodGroup::isScheduled).toList();
         // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
         // remaining pods delay its start in another member.
         Optional<Document> copy = managedObjects.find(key);
@@ -288,10 +307,10 @@ final class MemberViewUpdater {
                             key,
                             copy.get(),
                             requestsOf(running),
-                            running.size(),
+                            PodGroup.count(running),
                             WorkloadReport.UnschedulablePods.among(owned));
         } else if (isPlaced && !running.isEmpty()) {
-            report = WorkloadReport.ofOrphanedPods(requestsOf(running), running.size());
+            report = WorkloadReport.ofOrphanedPods(requestsOf(running), PodGroup.count(running));
         } else {
             workloads = workloads.without(key);
             return;
@@ -312,7 +331,7 @@ final class MemberViewUpdater {
                                     key.type().equals(ResourceType.CRON_JOBS)
                                             && report.lacksRoom()
                                             && running.isEmpty()
-                                            && hasNoSucceededPod(copy.get())));
+                                            && hasNoReadyOrSucceededPod(copy.get())));
         }
         workloads = workloads.with(key, report);
     }
@@ -327,7 +346,7 @@ final class MemberViewUpdater {
                         || input.snapshot()
                                 .find(rootOwner)
                                 .map(MemberViewUpdater::isTerminatingCopy)
-                                .orElseGet(() -> input.snapshot().findPod(rootOwner).isEmpty()));
+                                .orElseGet(() -> input.snapshot().findPods(rootOwner).isEmpty()));
     }
 
     private static boolean isTerminatingCopy(Document object) {
@@ -354,18 +373,18 @@ final class MemberViewUpdater {
                         .isEmpty();
     }
 
-    private ResourceVector requestsOf(List<PodRecord> running) {
+    private static ResourceVector requestsOf(List<PodGroup> running) {
         try {
             return running.stream()
-                    .map(pods::usageOf)
+                    .map(group -> group.usage().times(group.count()))
                     .reduce(ResourceVector.ZERO, ResourceVector::plus);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            return ResourceVector.ZERO; // The same error quarantines the inventory.
+            return ResourceVector.ZERO; // No nodes can hold that much.
         }
     }
 
     private WorkloadReport withPodFindings(
-            WorkloadReport report, ResourceKey key, Document live, List<PodRecord> owned) {
+            WorkloadReport report, ResourceKey key, Document live, List<PodGroup> owned) {
         Optional<DesiredObject> desired = input.desiredState().byKey().find(key);
         var refusals =
                 new PodRefusals(
@@ -382,7 +401,7 @@ final class MemberViewUpdater {
                         refusals.find(key.type(), live, owned)
                                 .filter(_ ->
                                         !key.type().equals(ResourceType.CRON_JOBS)
-                                                || runsOf(live).noneMatch(PodRefusals::hasRunPods)),
+                                                || runsOf(live).noneMatch(PodRefusals::hasPods)),
                         Math.min(readyLimit.applyAsInt(owned), servingLimit(key, owned)),
                         isStaged
                                 ? ContainerTrouble.of(live, owned, input.snapshot())
@@ -395,7 +414,7 @@ final class MemberViewUpdater {
     }
 
     /** A status still counts a pod for a moment after a scale-down has stopped it. */
-    private int servingLimit(ResourceKey key, List<PodRecord> owned) {
+    private int servingLimit(ResourceKey key, List<PodGroup> owned) {
         if (!DesiredObject.SCALABLE_TYPES.contains(key.type()) || owned.isEmpty()) {
             return Integer.MAX_VALUE;
         }
@@ -403,8 +422,13 @@ final class MemberViewUpdater {
     }
 
     /** A Job that is not in the cache may have one. */
-    private boolean hasNoSucceededPod(Document cronJob) {
-        return runsOf(cronJob).filter(job -> job.at("status", "succeeded").asInt() == 0).count()
+    private boolean hasNoReadyOrSucceededPod(Document cronJob) {
+        return runsOf(cronJob)
+                        .filter(job ->
+                                job.at("status", "succeeded").asInt()
+                                                + job.at("status", "ready").asInt()
+                                        == 0)
+                        .count()
                 == cronJob.items("status", "active").size();
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.OrphanedPods;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;

@@ -1,19 +1,15 @@
 package dev.portolan.propagation.observe;
 
-import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
-import com.google.common.collect.Table;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
-import dev.portolan.members.summary.DeviceSummary;
-import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.model.collection.PersistentMap;
-import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -31,16 +27,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The pods of a member cluster that have not terminated, by node and by top-level owner. That is
- * the Deployment of a pod's ReplicaSet, for example, or the pod itself if it has no controller. Not
- * thread-safe.
+ * The groups of a member's pods by their top-level owner. That is the Deployment of a pod's
+ * ReplicaSet, for example, or the group itself if it has no controller. Not thread-safe.
  */
 final class PodIndex {
     private static final int MAX_OWNER_DEPTH = 8;
 
     /** The pods of one controller, whose further owners are resolved once for all. */
     private record Family(Namespace namespace, PodRecord.Owner controller) {
-        static Optional<Family> of(PodRecord pod) {
+        static Optional<Family> of(PodGroup pod) {
             return pod.spec().owner().map(owner -> new Family(pod.key().namespace(), owner));
         }
     }
@@ -50,26 +45,20 @@ final class PodIndex {
      */
     private record OwnerChain(ResourceKey rootOwner, List<ResourceKey> owners) {}
 
-    /** The top-level owners and the nodes whose pods a change may affect. */
-    record Affected(Set<ResourceKey> rootOwners, Set<String> nodes, Set<ResourceKey> pods) {}
+    /** The top-level owners and the groups that a change may affect. */
+    record Affected(Set<ResourceKey> rootOwners, Set<ResourceKey> pods) {}
 
     private MemberSnapshot snapshot = MemberSnapshot.EMPTY;
     private final Map<Family, OwnerChain> chains = new HashMap<>();
     private final SetMultimap<Family, ResourceKey> byFamily = HashMultimap.create();
     private final SetMultimap<ResourceKey, Family> byOwner = HashMultimap.create();
-    private final SetMultimap<String, ResourceKey> byNode = HashMultimap.create();
-    private PersistentMap<ResourceKey, PersistentMap<ResourceKey, PodRecord>> byRootOwner =
+
+    private PersistentMap<ResourceKey, PersistentMap<ResourceKey, PodGroup>> byRootOwner =
             PersistentMap.empty();
-
-    /** The allocated ResourceClaims, and the pods that are charged with them. */
-    private final Map<ResourceKey, ResourceKey> holders = new HashMap<>();
-
-    private final Table<ResourceKey, ResourceKey, ResourceVector> devicesByPodAndClaim =
-            HashBasedTable.create();
 
     /** Follows the changed objects of all types. */
     Affected update(MemberSnapshot next, Set<ResourceKey> changed) {
-        var affected = new Affected(new HashSet<>(), new HashSet<>(), new HashSet<>());
+        var affected = new Affected(new HashSet<>(), new HashSet<>());
         for (ResourceKey key : changed) {
             for (Family family : byOwner.get(linkTo(key))) {
                 OwnerChain chain = resolve(next, family);
@@ -80,42 +69,17 @@ final class PodIndex {
             }
             if (key.type().equals(ResourceType.PODS)) {
                 affected.pods().add(key);
-            } else if (key.type().equals(ResourceType.RESOURCE_CLAIMS)) {
-                affected.pods().addAll(updateClaim(key, next.find(key)));
             }
         }
         // An outdated chain goes with its last pod, so all pods leave before any returns.
-        affected.pods().forEach(key -> find(key).ifPresent(pod -> remove(pod, affected)));
+        affected.pods()
+                .forEach(key -> snapshot.findPods(key).ifPresent(pod -> remove(pod, affected)));
         snapshot = next;
-        affected.pods().forEach(key -> find(key).ifPresent(pod -> add(pod, affected)));
+        affected.pods().forEach(key -> snapshot.findPods(key).ifPresent(pod -> add(pod, affected)));
         return affected;
     }
 
-    private Optional<PodRecord> find(ResourceKey key) {
-        return snapshot.findPod(key).filter(pod -> !pod.hasEnded());
-    }
-
-    /** Returns the former and the present holder of a claim. */
-    private List<ResourceKey> updateClaim(ResourceKey key, Optional<Document> claim) {
-        Optional<ResourceKey> before = Optional.ofNullable(holders.remove(key));
-        Optional<ResourceKey> after = claim.flatMap(DeviceSummary::holderOf);
-        before.ifPresent(pod -> devicesByPodAndClaim.remove(pod, key));
-        after.ifPresent(pod -> {
-            holders.put(key, pod);
-            devicesByPodAndClaim.put(pod, key, DeviceSummary.allocatedTo(claim.orElseThrow()));
-        });
-        return Stream.concat(before.stream(), after.stream()).toList();
-    }
-
-    /** Returns the requests of a pod, and its devices. */
-    ResourceVector usageOf(PodRecord pod) {
-        return holders.isEmpty()
-                ? pod.spec().requests()
-                : devicesByPodAndClaim.row(pod.key()).values().stream()
-                        .reduce(pod.spec().requests(), ResourceVector::plus);
-    }
-
-    private void add(PodRecord pod, Affected affected) {
+    private void add(PodGroup pod, Affected affected) {
         Family.of(pod)
                 .ifPresent(family -> {
                     if (!byFamily.containsKey(family)) {
@@ -125,23 +89,21 @@ final class PodIndex {
                     }
                     byFamily.put(family, pod.key());
                 });
-        byNode.put(pod.node(), pod.key());
+
         ResourceKey root = rootOwnerOf(pod);
         byRootOwner = byRootOwner.with(root, ownedBy(root).with(pod.key(), pod));
         affected.rootOwners().add(root);
-        affected.nodes().add(pod.node());
     }
 
-    private void remove(PodRecord pod, Affected affected) {
+    private void remove(PodGroup pod, Affected affected) {
         ResourceKey root = rootOwnerOf(pod);
         affected.rootOwners().add(root);
-        affected.nodes().add(pod.node());
         byRootOwner =
                 byRootOwner.updated(
                         root,
                         Optional.of(ownedBy(root).without(pod.key()))
                                 .filter(rest -> !rest.isEmpty()));
-        byNode.remove(pod.node(), pod.key());
+
         Family.of(pod)
                 .ifPresent(family -> {
                     byFamily.remove(family, pod.key());
@@ -153,30 +115,20 @@ final class PodIndex {
                 });
     }
 
-    ResourceKey rootOwnerOf(PodRecord pod) {
+    /** Returns the top-level owner of a group; its key if there is no such group. */
+    ResourceKey rootOwnerOf(ResourceKey group) {
+        return snapshot.findPods(group).map(this::rootOwnerOf).orElse(group);
+    }
+
+    private ResourceKey rootOwnerOf(PodGroup pod) {
         return Family.of(pod).map(chains::get).map(OwnerChain::rootOwner).orElse(pod.key());
     }
 
-    private ResourceKey controllerOf(PodRecord pod) {
+    private ResourceKey controllerOf(PodGroup pod) {
         return Family.of(pod).map(chains::get).orElseThrow().owners().getFirst();
     }
 
-    /** Returns the load of a pod that has a node. */
-    Optional<InventoryCollector.PodLoad> loadOf(ResourceKey key, Set<ResourceKey> foreignOwners) {
-        return find(key)
-                .filter(pod -> !pod.node().isEmpty())
-                .map(pod -> {
-                    ResourceKey root = rootOwnerOf(pod);
-                    return new InventoryCollector.PodLoad(
-                            pod.node(),
-                            usageOf(pod),
-                            root,
-                            foreignOwners.contains(root),
-                            pod.isTerminating());
-                });
-    }
-
-    PersistentMap<ResourceKey, PodRecord> ownedBy(ResourceKey rootOwner) {
+    PersistentMap<ResourceKey, PodGroup> ownedBy(ResourceKey rootOwner) {
         return byRootOwner.find(rootOwner).orElseGet(PersistentMap::empty);
     }
 
@@ -184,9 +136,8 @@ final class PodIndex {
     int countStaying(ResourceKey rootOwner) {
         Multiset<ResourceKey> controllers = HashMultiset.create();
         ownedBy(rootOwner).values().stream()
-                .filter(PodRecord::isServing)
-                .map(this::controllerOf)
-                .forEach(controllers::add);
+                .filter(PodGroup::isServing)
+                .forEach(group -> controllers.add(controllerOf(group), group.count()));
         return controllers.entrySet().stream()
                 .mapToInt(entry ->
                         Math.min(
@@ -202,12 +153,8 @@ final class PodIndex {
         return ownedBy(rootOwner).values().stream().map(this::controllerOf).distinct();
     }
 
-    List<PodRecord> on(String node) {
-        return byNode.get(node).stream().flatMap(key -> find(key).stream()).toList();
-    }
-
     /** Returns the pods of each top-level owner. The result is immutable. */
-    Map<ResourceKey, List<PodRecord>> byWorkload() {
+    Map<ResourceKey, List<PodGroup>> byWorkload() {
         return Maps.transformValues(byRootOwner, owned -> List.copyOf(owned.values()));
     }
 
@@ -218,7 +165,7 @@ final class PodIndex {
             ResourceKey key = ownerKey(snapshot, family.namespace(), owner.get());
             owners.add(key);
             owner =
-                    snapshot.findPod(key)
+                    snapshot.findPods(key)
                             .map(pod -> pod.spec().owner())
                             .orElseGet(() -> snapshot.find(key).flatMap(PodRecord.Owner::of));
         }

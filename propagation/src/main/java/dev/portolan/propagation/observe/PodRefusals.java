@@ -2,6 +2,7 @@ package dev.portolan.propagation.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
@@ -47,8 +48,8 @@ public final class PodRefusals {
      * @param pods the workload's pods that have not terminated
      */
     Optional<WorkloadReport.Refused> find(
-            ResourceType type, Document workload, List<PodRecord> pods) {
-        boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
+            ResourceType type, Document workload, List<PodGroup> pods) {
+        boolean lacksReplicas = PodGroup.count(pods) < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS)
                 || type.equals(ResourceType.REPLICA_SETS)
                 || type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
@@ -57,18 +58,20 @@ public final class PodRefusals {
                     .findFirst()
                     .map(condition ->
                             new WorkloadReport.Refused(
-                                    pods.size(),
+                                    PodGroup.count(pods),
                                     lacksReplicas,
                                     condition.path("message").asText()));
         }
         if (type.equals(ResourceType.STATEFUL_SETS)
-                && pods.stream().filter(pod -> !BlockingPod.isOutOfRange(pod, workload)).count()
+                && PodGroup.count(pods, pod -> !BlockingPod.isOutOfRange(pod, workload))
                         < workload.at("spec", "replicas").asInt(1)
                 && !waitsForPredecessor(workload, pods)) {
             return fromEvent(workload.uid(), pods, lacksReplicas);
         }
-        if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
-            boolean started = !pods.isEmpty() || hasRunPods(workload);
+        if (type.equals(ResourceType.JOBS)
+                && Math.max(PodGroup.count(pods), statusCount(workload, "active"))
+                        < desiredJobPods(workload)) {
+            boolean started = !pods.isEmpty() || hasPods(workload);
             return fromEvent(workload.uid(), pods, !started);
         }
         if (type.equals(ResourceType.CRON_JOBS) && pods.isEmpty()) {
@@ -77,7 +80,7 @@ public final class PodRefusals {
                     .findFirst();
         }
         if (type.equals(ResourceType.DAEMON_SETS)
-                && pods.size() < statusCount(workload, "desiredNumberScheduled")) {
+                && PodGroup.count(pods) < statusCount(workload, "desiredNumberScheduled")) {
             return fromEvent(workload.uid(), pods, false);
         }
         return Optional.empty();
@@ -91,24 +94,28 @@ public final class PodRefusals {
     }
 
     private Optional<WorkloadReport.Refused> fromEvent(
-            String uid, List<PodRecord> pods, boolean movable) {
+            String uid, List<PodGroup> pods, boolean movable) {
         return Optional.ofNullable(events.get(uid))
                 .filter(event ->
                         pods.stream()
-                                .map(PodRecord::createdAt)
+                                .map(PodGroup::lastCreatedAt)
                                 .allMatch(created -> created.compareTo(lastTimestamp(event)) <= 0))
                 .map(event ->
-                        new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
+                        new WorkloadReport.Refused(
+                                PodGroup.count(pods), movable, event.text("message")));
     }
 
-    /** The event of such a Job may be older than its pods, which are not cached once they end. */
-    static boolean hasRunPods(Document job) {
-        return statusCount(job, "succeeded") + statusCount(job, "failed") > 0;
+    /** A Job's status knows pods that have ended, and those that a summary does not show yet. */
+    static boolean hasPods(Document job) {
+        return statusCount(job, "active")
+                        + statusCount(job, "succeeded")
+                        + statusCount(job, "failed")
+                > 0;
     }
 
-    private static boolean waitsForPredecessor(Document statefulSet, List<PodRecord> pods) {
+    private static boolean waitsForPredecessor(Document statefulSet, List<PodGroup> pods) {
         return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
-                && !pods.stream().allMatch(PodRecord::isReady);
+                && !pods.stream().allMatch(PodGroup::isReady);
     }
 
     /**

@@ -1,15 +1,13 @@
 package dev.portolan.propagation.observe;
 
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Distrusts the pod readiness that a member reports right after an outage.
@@ -20,7 +18,9 @@ import java.util.Set;
  */
 final class ReadinessProbation {
     private final Duration duration;
-    private final Set<Map.Entry<String, Instant>> staleReadinessKeys = new HashSet<>();
+
+    /** The latest time at which a pod became ready before the outage, by the member's clock. */
+    private Instant staleUntil = Instant.MIN;
 
     private boolean active;
     private boolean lacksBaseline;
@@ -36,7 +36,7 @@ final class ReadinessProbation {
      * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are
      *     used
      */
-    void recordOutage(Optional<Collection<PodRecord>> lastSeen) {
+    void recordOutage(Optional<Collection<PodGroup>> lastSeen) {
         lacksBaseline = lastSeen.isEmpty() && (lacksBaseline || !active);
         lastSeen.ifPresent(this::markStale);
         active = true;
@@ -44,7 +44,7 @@ final class ReadinessProbation {
     }
 
     /** Records an observation. The first one after an outage starts the probation period. */
-    void recordObservation(Collection<PodRecord> pods, Instant now) {
+    void recordObservation(Collection<PodGroup> pods, Instant now) {
         if (lacksBaseline) {
             markStale(pods);
             lacksBaseline = false;
@@ -54,7 +54,6 @@ final class ReadinessProbation {
         }
         if (isDueToEnd(now)) {
             active = false;
-            staleReadinessKeys.clear();
         }
     }
 
@@ -67,24 +66,18 @@ final class ReadinessProbation {
      * Returns the maximum number of a workload's pods that may count as ready; unlimited outside
      * probation.
      */
-    int readyLimit(List<PodRecord> pods) {
+    int readyLimit(List<PodGroup> pods) {
         if (!active) {
             return Integer.MAX_VALUE;
         }
-        return (int)
+        return pods.stream().mapToInt(group -> group.countReadyAfter(staleUntil)).sum();
+    }
+
+    private void markStale(Collection<PodGroup> pods) {
+        staleUntil =
                 pods.stream()
-                        .filter(PodRecord::isServing)
-                        .filter(pod -> !staleReadinessKeys.contains(readinessKey(pod)))
-                        .count();
-    }
-
-    private void markStale(Collection<PodRecord> pods) {
-        staleReadinessKeys.clear();
-        pods.forEach(pod -> staleReadinessKeys.add(readinessKey(pod)));
-    }
-
-    /** Identifies one period of a pod's readiness without comparing clocks. */
-    private static Map.Entry<String, Instant> readinessKey(PodRecord pod) {
-        return Map.entry(pod.uid(), pod.readyChangedAt());
+                        .flatMap(group -> group.readySince().stream())
+                        .max(Comparator.naturalOrder())
+                        .orElse(Instant.MIN);
     }
 }

@@ -7,7 +7,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -69,14 +69,14 @@ final class UsedObjectIndex {
         }
     }
 
-    void onPodChanged(Optional<PodRecord> before, Optional<PodRecord> after) {
-        if (!before.map(PodRecord::spec).equals(after.map(PodRecord::spec))) {
+    void onPodChanged(Optional<PodGroup> before, Optional<PodGroup> after) {
+        if (!before.map(PodGroup::spec).equals(after.map(PodGroup::spec))) {
             usedBy(after).forEach(key -> count(key, 1));
             usedBy(before).forEach(key -> count(key, -1));
         }
     }
 
-    private static Stream<ResourceKey> usedBy(Optional<PodRecord> pod) {
+    private static Stream<ResourceKey> usedBy(Optional<PodGroup> pod) {
         return pod.stream()
                 .flatMap(found -> found.spec().uses().stream())
                 .filter(key -> !BUILT_IN.contains(key.type() + "/" + key.name()));

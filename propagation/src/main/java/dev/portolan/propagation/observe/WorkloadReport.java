@@ -1,7 +1,7 @@
 package dev.portolan.propagation.observe;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -19,6 +19,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The observed state of a propagated object in one member cluster. Pod counts come from the kind's
@@ -84,18 +85,21 @@ public record WorkloadReport(
      * @param message the message of the member's scheduler for the oldest
      */
     public record UnschedulablePods(int pods, int others, boolean isNominated, String message) {
-        static Optional<UnschedulablePods> among(List<PodRecord> pods) {
-            List<PodRecord> staying = pods.stream().filter(pod -> !pod.isTerminating()).toList();
-            List<PodRecord.Unschedulable> verdicts =
-                    staying.stream().flatMap(pod -> pod.state().unschedulable().stream()).toList();
-            return verdicts.stream()
-                    .min(Comparator.comparing(PodRecord.Unschedulable::since))
+        static Optional<UnschedulablePods> among(List<PodGroup> pods) {
+            List<PodGroup> staying = pods.stream().filter(pod -> !pod.isTerminating()).toList();
+            Predicate<PodGroup> isRejected = pod -> pod.state().unschedulable().isPresent();
+            return staying.stream()
+                    .filter(isRejected)
+                    .min(
+                            Comparator.comparing(PodGroup::lastCreatedAt)
+                                    .thenComparing(
+                                            pod -> pod.state().unschedulable().orElseThrow()))
                     .map(oldest ->
                             new UnschedulablePods(
-                                    verdicts.size(),
-                                    staying.size() - verdicts.size(),
+                                    PodGroup.count(staying, isRejected),
+                                    PodGroup.count(staying, isRejected.negate()),
                                     staying.stream().anyMatch(pod -> pod.state().isNominated()),
-                                    oldest.message()));
+                                    oldest.state().unschedulable().orElseThrow()));
         }
     }
 
@@ -165,9 +169,9 @@ public record WorkloadReport(
      * @param pods the pods that the copy owns
      */
     WorkloadReport interpreted(
-            WorkloadInterpreter interpreter, Document live, List<PodRecord> pods) {
-        int readyPods = (int) pods.stream().filter(PodRecord::isServing).count();
-        int wholeObject = readyPods > 0 && readyPods == pods.size() ? 1 : 0;
+            WorkloadInterpreter interpreter, Document live, List<PodGroup> pods) {
+        int readyPods = PodGroup.count(pods, PodGroup::isServing);
+        int wholeObject = readyPods > 0 && readyPods == PodGroup.count(pods) ? 1 : 0;
         int readyReplicas = 0;
         String error = "";
         try {
@@ -205,6 +209,15 @@ public record WorkloadReport(
     /** Returns true if a pod is unschedulable or refused. */
     public boolean lacksRoom() {
         return unschedulable.isPresent() || refused.isPresent();
+    }
+
+    /** Returns a copy without {@link #lacksRoom}, and without all that follows from it. */
+    WorkloadReport withoutLackOfRoom() {
+        return with().unschedulable(Optional.empty())
+                .refused(Optional.empty())
+                .surplus(Optional.empty())
+                .evidence(new PodEvidence(evidence.hasOldPod(), /* isRunStuck= */ false))
+                .build();
     }
 
     /**

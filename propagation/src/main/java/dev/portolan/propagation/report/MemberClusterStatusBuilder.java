@@ -5,6 +5,7 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.health.AgentHealth;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.summary.MemberInventory;
+import dev.portolan.members.summary.SummaryStatus;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -82,6 +83,12 @@ final class MemberClusterStatusBuilder {
                         () ->
                                 conditions.removeIf(
                                         condition -> condition.type().equals(Placement.SUSPENDED)));
+        if (view.summary().reason() == SummaryStatus.Reason.NoSummary) {
+            conditions.removeIf(
+                    condition -> condition.type().equals(MemberCluster.SUMMARY_ACCEPTED));
+        } else if (!view.summary().equals(SummaryStatus.UNKNOWN)) {
+            setCondition(conditions, view.summary().condition(now));
+        }
         if (!view.retainedNamespaces().isEmpty()) {
             setCondition(conditions, retainedNamespaces(view, now));
         } else if (view.observed()) {

@@ -1,7 +1,5 @@
 package dev.portolan.propagation.runtime;
 
-import com.google.common.base.Ticker;
-
 import dev.portolan.controller.Listeners;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -25,7 +23,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
     private final MemberConnectionRegistry connections;
     private final ClusterIdentities identities;
     private final MemberSessions sessions;
-    private final Ticker ticker;
+    private final MembersHost host;
     private final Listeners<ClusterName> earlyProbes = new Listeners<>();
 
     private final StartQueue starts;
@@ -38,13 +36,13 @@ final class HealthReconciler implements Reconciler<ClusterName> {
             MemberConnectionRegistry connections,
             ClusterIdentities identities,
             MemberSessions sessions,
-            Ticker ticker) {
+            MembersHost host) {
         this.leader = leader;
         this.connections = connections;
         this.identities = identities;
         this.sessions = sessions;
-        this.ticker = ticker;
-        starts = new StartQueue(ticker, earlyProbes::publish);
+        this.host = host;
+        starts = new StartQueue(host.ticker(), earlyProbes::publish);
     }
 
     @Override
@@ -96,7 +94,7 @@ final class HealthReconciler implements Reconciler<ClusterName> {
                                     open.connection(),
                                     leader,
                                     identities,
-                                    ticker,
+                                    host,
                                     () -> starts.tryStart(name),
                                     () -> sessions.cacheChanges.publish(name),
                                     sessions.portObjects::publish,

@@ -1,7 +1,5 @@
 package dev.portolan.propagation.runtime;
 
-import com.google.common.base.Ticker;
-
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.health.HealthEvents;
@@ -34,7 +32,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
             MemberConnection connection,
             LeaderContext leader,
             ClusterIdentities identities,
-            Ticker ticker,
+            MembersHost host,
             BooleanSupplier mayList,
             Runnable observe,
             Consumer<ResourceKey> portObjects,
@@ -56,6 +54,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                         leader.federation(),
                         leader.options(),
                         leader.clock(),
+                        host.reads(),
                         (reason, message) ->
                                 events.record(EventSink.Severity.Warning, reason, message),
                         mayList,
@@ -79,7 +78,7 @@ record MemberSession(MemberConnection connection, MemberObserver observer, Membe
                                                                 leader, connection)),
                         leader.options(),
                         leader.clock(),
-                        ticker,
+                        host.ticker(),
                         stored,
                         events,
                         probe));

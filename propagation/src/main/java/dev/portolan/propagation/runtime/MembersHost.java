@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceStore;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -21,16 +22,19 @@ import java.util.random.RandomGenerator;
  *
  * @param clients creates the clients for a request timeout
  * @param driver runs controllers until its result is closed
+ * @param reads runs a request whose result an autoscaler waits for
  */
 public record MembersHost(
         Function<Duration, MemberClients> clients,
         BiFunction<ControllerRuntime.Ports, List<Controller<?>>, ResourceStore.Subscription> driver,
         Ticker ticker,
-        RandomGenerator random) {
+        RandomGenerator random,
+        Executor reads) {
     public static final MembersHost LIVE =
             new MembersHost(
                     MemberClientFactory::new,
                     (ports, controllers) -> ControllerRuntime.start(ports, controllers)::close,
                     Ticker.systemTicker(),
-                    new SecureRandom());
+                    new SecureRandom(),
+                    Thread::startVirtualThread);
 }

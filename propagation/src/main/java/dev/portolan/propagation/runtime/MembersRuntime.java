@@ -1,7 +1,5 @@
 package dev.portolan.propagation.runtime;
 
-import com.google.common.base.Ticker;
-
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
 import dev.portolan.controller.ControllerRuntime;
@@ -72,7 +70,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 
 /**
  * The entry point of member cluster management on a control node. Every node keeps connections to
@@ -169,7 +166,7 @@ public final class MembersRuntime implements AutoCloseable {
                 ofMembers("connections", _ -> new ConnectionReconciler(connections));
         connecting = host.driver().apply(ports.onEveryNode(), List.of(connector));
         sightings = new LeaseSightings(host.ticker(), options.heartbeatTimeout());
-        List<Controller<?>> all = new ArrayList<>(observers(host.ticker(), host.random()));
+        List<Controller<?>> all = new ArrayList<>(observers(host));
         all.addAll(leaderControllers(limitedStore, writes, extensions));
         controllers = host.driver().apply(ports, all);
     }
@@ -192,7 +189,7 @@ public final class MembersRuntime implements AutoCloseable {
     }
 
     /** Returns the controllers that follow the store and the members, and pause or resume. */
-    private List<Controller<?>> observers(Ticker ticker, RandomGenerator random) {
+    private List<Controller<?>> observers(MembersHost host) {
 
         return List.of(
                 FederationFeed.controller(term -> contextOf(term).feed()),
@@ -204,7 +201,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 connections,
                                                 identities,
                                                 sessions,
-                                                ticker))
+                                                host))
                         .withMaxBackoff(options.maxBackoff()),
                 ofMembers(
                                 "observation",
@@ -218,7 +215,7 @@ public final class MembersRuntime implements AutoCloseable {
                                                 sessions::verifiedConnection,
                                                 gate,
                                                 sightings,
-                                                random,
+                                                host.random(),
                                                 term))
                         .withMaxBackoff(options.probeInterval()),
                 Controller.of(
@@ -226,7 +223,11 @@ public final class MembersRuntime implements AutoCloseable {
                         Concurrency.PER_KEY,
                         term ->
                                 new ResumeReconciler(
-                                        contextOf(term), sessions, sightings, ticker, term)));
+                                        contextOf(term),
+                                        sessions,
+                                        sightings,
+                                        host.ticker(),
+                                        term)));
     }
 
     private List<Controller<?>> leaderControllers(

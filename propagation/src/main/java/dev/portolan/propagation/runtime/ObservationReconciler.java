@@ -101,7 +101,9 @@ record ObservationReconciler(LeaderContext leader, MemberSessions sessions)
                                 snapshot.members()
                                         .find(name)
                                         .map(FederationSnapshot.Member::adoption)
-                                        .orElse(AdoptionScope.NONE)))) {
+                                        .orElse(AdoptionScope.NONE),
+                                member.filter(found -> !found.spec().podNetwork().isEmpty())
+                                        .isPresent()))) {
             return ReconcileResult.after(SYNC_POLL_INTERVAL);
         }
         MemberView after = leader.views().view(name);

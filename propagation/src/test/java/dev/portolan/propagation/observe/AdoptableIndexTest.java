@@ -56,6 +56,6 @@ class AdoptableIndexTest {
                           'labels': {'statefulset.kubernetes.io/pod-name': 'db-%1$d'}}}
                         """
                                 .formatted(ordinal, owner));
-        return TestCaches.record(pod).object();
+        return TestCaches.orphan(pod);
     }
 }

@@ -4,7 +4,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.propagation.apply.PodEvidence;
@@ -49,11 +49,11 @@ class BlockingPodTest {
         Document pod =
                 json(
                         """
-                        {'metadata': {'name': 'db-1', 'labels': {'controller-revision-hash': '%s'}},
+                        {'metadata': {'name': 'db-1', 'ownerReferences': [{'kind': 'StatefulSet', 'controller': true}], 'labels': {'controller-revision-hash': '%s'}},
                          'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
                         """
                                 .formatted(revision, ready));
-        PodRecord cached = TestCaches.record(pod);
+        PodGroup cached = TestCaches.group(pod);
 
         assertThat(
                         BlockingPod.find(copy, List.of(cached)).stream()
@@ -74,7 +74,8 @@ class BlockingPodTest {
                          'status': {'updateRevision': 'r3', 'replicas': 2, 'readyReplicas': 2, 'updatedReplicas': 1}}
                         """);
         String pod =
-                "{'metadata': {'name': '%s', %s 'labels': {'controller-revision-hash': '%s'}}}";
+                "{'metadata': {'name': '%s', %s 'ownerReferences': [{'kind': 'StatefulSet',"
+                        + " 'controller': true}], 'labels': {'controller-revision-hash': '%s'}}}";
         List<Document> pods =
                 List.of(
                         json(pod.formatted("db-0", "", kept)),
@@ -88,7 +89,7 @@ class BlockingPodTest {
 
         var evidence =
                 new PodEvidence(
-                        BlockingPod.hasOldPod(copy, pods.stream().map(TestCaches::record).toList()),
+                        BlockingPod.hasOldPod(copy, pods.stream().map(TestCaches::group).toList()),
                         /* isRunStuck= */ false);
 
         assertThat(RollingUpdate.mayHaveOldPods(ResourceType.STATEFUL_SETS, copy, evidence))

@@ -6,6 +6,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.informer.FleetCacheUsage;
 import dev.portolan.members.informer.InformerCacheBudget;
 import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.summary.SummaryCollector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -57,7 +58,7 @@ class CachedFieldsTest {
                                 root -> root.withObject("/metadata").put("name", "other")));
 
         assertThat(second.spec()).isSameAs(first.spec());
-        assertThat(second.object()).isEmpty();
+        assertThat(second.orphanLabels()).isEmpty();
     }
 
     @Test
@@ -67,8 +68,8 @@ class CachedFieldsTest {
                         root.withObject("/status/conditions/0")
                                 .put("lastHeartbeatTime", "2026-01-01T00:05:00Z"));
 
-        assertThat(CachedFields.reduce(ResourceType.NODES, later, FEDERATION))
-                .isEqualTo(CachedFields.reduce(ResourceType.NODES, LARGE_OBJECT, FEDERATION));
+        assertThat(SummaryCollector.reduceNode(later))
+                .isEqualTo(SummaryCollector.reduceNode(LARGE_OBJECT));
     }
 
     @Test

@@ -6,7 +6,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.informer.MemberSnapshot;
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -62,7 +62,7 @@ class ContainerTroubleTest {
 
     @Test
     void theFailureAloneLeavesOutTheRestarts() {
-        PodRecord pod = TestCaches.record(pod("StatefulSet", 2, 3, "InvalidImageName"));
+        PodGroup pod = TestCaches.group(pod("StatefulSet", 2, 3, "InvalidImageName"));
 
         assertThat(
                         ContainerTrouble.failureOf(
@@ -96,7 +96,7 @@ class ContainerTroubleTest {
                                         set -> cached(ResourceType.REPLICA_SETS, set)));
         return ContainerTrouble.of(
                 COPY,
-                Arrays.stream(pods).map(TestCaches::record).toList(),
+                Arrays.stream(pods).map(TestCaches::group).toList(),
                 new MemberSnapshot(Map.of(ResourceType.REPLICA_SETS, replicaSets), true));
     }
 

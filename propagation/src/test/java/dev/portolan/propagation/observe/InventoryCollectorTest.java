@@ -5,12 +5,13 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
 
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.summary.InventoryCollector;
 import dev.portolan.members.summary.MemberInventory;
+import dev.portolan.members.summary.MemberSummary;
 import dev.portolan.members.summary.NodeTopologies;
+import dev.portolan.members.summary.SummaryCollector;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.Taint;
@@ -172,8 +173,7 @@ class InventoryCollectorTest {
                     overhead adds              | {'containers':[{}],'overhead':{'cpu':'250m'}} | 250m
                     """)
     void computesEffectivePodRequests(String description, String spec, String cpu) {
-        ResourceVector requests =
-                TestCaches.record(json("{'spec': " + spec + "}")).spec().requests();
+        ResourceVector requests = TestCaches.record(json("{'spec': " + spec + "}")).requests();
         assertThat(requests.cpu()).as(description).hasToString(cpu);
         assertThat(requests.pods()).isEqualTo(1);
     }
@@ -255,15 +255,20 @@ class InventoryCollectorTest {
     }
 
     private MemberInventory.Validation collect() {
-        var snapshot = TestCaches.snapshot(objects);
+        MemberSummary summary = TestCaches.summarize(new SummaryCollector(), objects);
+        var snapshot = TestCaches.snapshot(objects, summary);
         var pods = new PodIndex();
         var collector = new InventoryCollector();
         PodIndex.Affected affected =
                 pods.update(snapshot, snapshot.changedSince(MemberSnapshot.EMPTY));
-        Set<ResourceKey> foreign =
-                Sets.filter(affected.rootOwners(), root -> !root.name().equals("web"));
-        affected.pods().forEach(key -> collector.onPodChanged(key, pods.loadOf(key, foreign)));
-        return collector.collect(snapshot, "v1.36.0", Set.of("v1/Pod"));
+        affected.pods()
+                .forEach(key ->
+                        collector.onForeignChanged(
+                                key,
+                                snapshot.findPods(key)
+                                        .filter(_ -> !pods.rootOwnerOf(key).name().equals("web"))));
+        return collector.collect(
+                snapshot, summary.nodes(), pods::rootOwnerOf, "v1.36.0", Set.of("v1/Pod"));
     }
 
     private void putNode(String name, String cpu) {
@@ -304,7 +309,7 @@ class InventoryCollectorTest {
                 .put(
                         new ResourceKey(type, object.namespace(), object.name()),
                         type.equals(ResourceType.NODES)
-                                ? InventoryCollector.reduceNode(object)
+                                ? SummaryCollector.reduceNode(object)
                                 : object);
     }
 }

@@ -237,6 +237,7 @@ class MemberProberIT {
                                 new FederationUid("f"),
                                 MembersOptions.DEMO,
                                 clock,
+                                Runnable::run,
                                 (_, _) -> {},
                                 () -> true,
                                 () -> {},

@@ -10,6 +10,8 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.MemberHealth;
+import dev.portolan.members.summary.MemberSummary;
+import dev.portolan.members.summary.SummaryCollector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -49,6 +51,7 @@ public final class ModelMember {
     private final ClusterName name;
     private final Map<ResourceKey, Document> objects = new TreeMap<>();
     private final MemberViewUpdater builder;
+    private final SummaryCollector collector = new SummaryCollector();
     private int versions;
     private boolean ready = true;
 
@@ -182,17 +185,9 @@ public final class ModelMember {
         Map<ResourceType, Map<ResourceKey, Document>> byType =
                 Maps.toMap(
                         WATCHED, type -> Maps.filterKeys(objects, key -> key.type().equals(type)));
-        var input =
-                new MemberViewUpdater.Input(
-                        TestCaches.snapshot(byType),
-                        federation.intents(),
-                        federation.services().exports(),
-                        federation.services().routes(),
-                        Optional.empty(),
-                        "v1.34.0",
-                        Set.of());
-        MemberView.Observation observation = builder.next(input);
-        assertThat(observation).isEqualTo(newBuilder().next(input));
+        MemberView.Observation observation = builder.next(inputOf(byType, collector, federation));
+        assertThat(observation)
+                .isEqualTo(newBuilder().next(inputOf(byType, new SummaryCollector(), federation)));
         cache.update(
                 name,
                 view ->
@@ -203,5 +198,21 @@ public final class ModelMember {
                                                 "probed",
                                                 ProbeLiveness.ANSWERING))
                                 .withObservation(observation));
+    }
+
+    private static MemberViewUpdater.Input inputOf(
+            Map<ResourceType, Map<ResourceKey, Document>> byType,
+            SummaryCollector collector,
+            FederationSnapshot federation) {
+        MemberSummary summary = TestCaches.summarize(collector, byType);
+        return new MemberViewUpdater.Input(
+                TestCaches.snapshot(byType, summary),
+                summary.nodes(),
+                federation.intents(),
+                federation.services().exports(),
+                federation.services().routes(),
+                Optional.empty(),
+                "v1.34.0",
+                Set.of());
     }
 }

@@ -4,7 +4,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -72,9 +72,9 @@ class PodRefusalsTest {
         return json("{'metadata': {'uid': 'u'}, " + fields + "}");
     }
 
-    private static List<PodRecord> pod(int createdSecond, String ready) {
+    private static List<PodGroup> pod(int createdSecond, String ready) {
         return List.of(
-                TestCaches.record(
+                TestCaches.group(
                         json(
                                 """
                                 {'metadata': {'creationTimestamp': '2026-01-01T00:00:0%dZ'},

@@ -4,7 +4,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.members.informer.PodRecord;
+import dev.portolan.members.informer.PodGroup;
 
 import org.junit.jupiter.api.Test;
 
@@ -40,13 +40,13 @@ class ReadinessProbationTest {
         assertThat(readyLimitAt(1075, pod("a", OLD))).isPositive();
     }
 
-    private int readyLimitAt(int second, PodRecord... pods) {
+    private int readyLimitAt(int second, PodGroup... pods) {
         probation.recordObservation(List.of(pods), Instant.ofEpochSecond(second));
         return probation.readyLimit(List.of(pods));
     }
 
-    private static PodRecord pod(String uid, String readySince) {
-        return TestCaches.record(
+    private static PodGroup pod(String uid, String readySince) {
+        return TestCaches.group(
                 json(
                         """
                         {'metadata': {'uid': '%s'}, 'status': {'conditions':

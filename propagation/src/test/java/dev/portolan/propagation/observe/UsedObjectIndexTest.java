@@ -49,7 +49,7 @@ class UsedObjectIndexTest {
     void anObjectIsUsedUntilItsLastPodIsGone() {
         var pod =
                 Optional.of(
-                        TestCaches.record(
+                        TestCaches.group(
                                 json(
                                         "{'metadata': {'namespace': 'shop'}, 'spec': {'volumes':"
                                                 + " [{'configMap': {'name': 'v1'}}]}}")));

@@ -6,6 +6,7 @@ import static dev.portolan.members.MemberTestManifests.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.informer.MemberSnapshot;
+import dev.portolan.members.summary.NodeSummary;
 import dev.portolan.model.cluster.AdoptionScope;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
@@ -91,6 +92,7 @@ class WorkloadRulesTest {
         var input =
                 new MemberViewUpdater.Input(
                         new MemberSnapshot(cached, true),
+                        NodeSummary.EMPTY,
                         DesiredState.EMPTY,
                         Map.of(),
                         Set.of(),

@@ -1,13 +1,14 @@
-package dev.portolan.propagation.observe;
+package dev.portolan.members.informer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * Recognizes what a deletion with {@code --cascade=orphan} has left in a member. The deleted
  * workload counts as adoptable there, so a new one of its name is placed where the pods run. Pure.
  */
-final class OrphanedPods {
+public final class OrphanedPods {
     /**
      * The field of a reduced object that has the {@link WorkloadAdoption#id} of its former owner.
      */
@@ -47,7 +48,7 @@ final class OrphanedPods {
      * Adds the former owner of a StatefulSet's pod or a Deployment's ReplicaSet to its reduced
      * form, and the facts that {@link #isLeftByCopy} reads.
      */
-    static void retain(ResourceType type, Document object, ObjectNode reduced) {
+    public static void retain(ResourceType type, Document object, ObjectNode reduced) {
         int suffix = object.name().lastIndexOf('-');
         if (suffix < 0
                 || !object.at("metadata", "ownerReferences").isEmpty()
@@ -75,8 +76,27 @@ final class OrphanedPods {
         }
     }
 
+    /** Returns the labels of a pod that a StatefulSet has left; none for any other. */
+    static Map<String, String> labelsOf(Document pod) {
+        ObjectNode reduced = Json.mapper().createObjectNode();
+        retain(ResourceType.PODS, pod, reduced);
+        return reduced.has(CACHED_FIELD) ? pod.labels() : Map.of();
+    }
+
+    /** Returns the reduced form of a pod with these {@link #labelsOf labels}, if it has any. */
+    static Optional<Document> reducedPod(ResourceKey key, Map<String, String> labels) {
+        if (labels.isEmpty()) {
+            return Optional.empty();
+        }
+        ObjectNode reduced = ObjectSkeleton.of("v1", "Pod", key);
+        ObjectNode pod = reduced.deepCopy();
+        pod.withObject("/metadata").set("labels", Json.tree(labels));
+        retain(ResourceType.PODS, Document.wrap(pod), reduced);
+        return Optional.of(Document.wrap(reduced));
+    }
+
     /** Returns the workload after which a pod, a ReplicaSet or a ControllerRevision is named. */
-    static Optional<ResourceKey> namesake(ResourceKey key) {
+    public static Optional<ResourceKey> namesake(ResourceKey key) {
         int suffix = key.name().lastIndexOf('-');
         return Optional.ofNullable(OWNER_TYPES.get(key.type()))
                 .filter(_ -> suffix > 0)
@@ -88,7 +108,7 @@ final class OrphanedPods {
      * Returns true if an orphan matches a selector, and stems from a copy rather than from one of
      * the member's own workloads. A pod's origin is that of its ControllerRevision.
      */
-    static boolean isLeftByCopy(
+    public static boolean isLeftByCopy(
             ResourceKey orphan, LabelSelector selector, MemberSnapshot snapshot) {
         Map<String, String> labels = new HashMap<>();
         snapshot.find(orphan)
@@ -106,7 +126,7 @@ final class OrphanedPods {
                 && snapshot.find(origin).filter(cached -> cached.has(FROM_COPY_FIELD)).isPresent();
     }
 
-    static Optional<String> formerOwner(Document cached) {
+    public static Optional<String> formerOwner(Document cached) {
         return cached.optionalText(CACHED_FIELD);
     }
 
@@ -114,7 +134,7 @@ final class OrphanedPods {
      * Returns true for a deleted copy that the member's garbage collector is detaching from its
      * pods.
      */
-    static boolean isOrphaning(Document cached) {
+    public static boolean isOrphaning(Document cached) {
         return ObjectFields.isTerminating(cached)
                 && ObjectFields.finalizers(cached).contains("orphan");
     }
