@@ -10,6 +10,7 @@ import dev.portolan.benchmarks.control.ControlSuite;
 import dev.portolan.benchmarks.control.TakeoverSuite;
 import dev.portolan.benchmarks.dns.DnsSuite;
 import dev.portolan.benchmarks.dns.ResolverSuite;
+import dev.portolan.benchmarks.members.AgentSuite;
 import dev.portolan.benchmarks.members.AutoscalerSuite;
 import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
@@ -18,6 +19,7 @@ import dev.portolan.benchmarks.members.FullMembersSuite;
 import dev.portolan.benchmarks.members.GrowthFloorSuite;
 import dev.portolan.benchmarks.members.GrowthSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
+import dev.portolan.benchmarks.members.LargeFleetSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
 import dev.portolan.benchmarks.members.MembersSuite;
 import dev.portolan.benchmarks.members.ProtectedIdleSuite;
@@ -76,7 +78,10 @@ public final class BenchCommand implements Callable<Integer> {
                     new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
-                    new FullMembersSuite(),
+                    new FullMembersSuite(/* hasAgents= */ false),
+                    new FullMembersSuite(/* hasAgents= */ true),
+                    new AgentSuite(),
+                    new LargeFleetSuite(),
                     new WideFleetSuite(),
                     new GrowthFloorSuite(),
                     new StartSuite(),

@@ -19,6 +19,7 @@ import dev.portolan.model.resource.Document;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,9 @@ import java.util.function.Consumer;
 /**
  * The suite {@code portolan bench growth-full}: the federation of {@link GrowthSuite} with 1,000
  * Deployments, once on empty members and once on members with a {@link MemberPopulation} of 1,000
- * nodes each. No agent runs.
+ * nodes each. The suite {@code growth-full-agents} adds an agent to each member.
  */
-public final class FullMembersSuite implements BenchmarkSuite {
+public record FullMembersSuite(boolean hasAgents) implements BenchmarkSuite {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String EDITED = GrowthSuite.collection(0) + "/web-0";
 
@@ -39,7 +40,7 @@ public final class FullMembersSuite implements BenchmarkSuite {
 
     @Override
     public String name() {
-        return "growth-full";
+        return hasAgents ? "growth-full-agents" : "growth-full";
     }
 
     @Override
@@ -56,7 +57,7 @@ public final class FullMembersSuite implements BenchmarkSuite {
                                 "resident memory with full members, against empty ones",
                                 full.memory().mebibytes() / empty.memory().mebibytes(),
                                 "times",
-                                1.5)
+                                hasAgents ? 1.1 : 1.5)
                         .withPeer(
                                 "%.0f MiB against %.0f; at the peak %.0f against %.0f",
                                 full.memory().mebibytes(),
@@ -81,7 +82,7 @@ public final class FullMembersSuite implements BenchmarkSuite {
                         0));
     }
 
-    private static Result measure(int nodes, boolean quick) throws Exception {
+    private Result measure(int nodes, boolean quick) throws Exception {
         try (var directory = ScratchDirectory.create("portolan-bench-full");
                 var closer = Closer.create()) {
             var launcher = new DaemonLauncher(directory.path(), "bench");
@@ -92,6 +93,12 @@ public final class FullMembersSuite implements BenchmarkSuite {
             try (var client = KeyValueClient.connect(etcd.endpoints().getFirst().getPort(), 1)) {
                 members.forEach(member -> new MemberPopulation(client, member, nodes).fill());
             }
+            List<AgentProcess> agents = new ArrayList<>();
+            for (BareMember member : hasAgents ? members : List.<BareMember>of()) {
+                agents.add(AgentProcess.start(member, directory.path()));
+                closer.register(agents.getLast()::close);
+            }
+            agents.forEach(agent -> agent.awaitSummary(nodes * MemberPopulation.PODS_PER_NODE));
             GrowthSuite.federate(first, members);
             GrowthSuite.load(
                     first,

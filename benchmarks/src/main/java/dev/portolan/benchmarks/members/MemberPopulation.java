@@ -30,6 +30,7 @@ record MemberPopulation(KeyValueClient etcd, BareMember member, int nodes) {
     static final int PODS_PER_NODE = 30;
     private static final int REPLICAS = 10;
     private static final int NAMESPACES = 100;
+    private static final String POD_KEY = "pods/@NAMESPACE@/@OWNER@-@POD@";
     private static final int WRITERS = 32;
     private static final Map<String, String> SAMPLES = readSamples();
 
@@ -53,11 +54,29 @@ record MemberPopulation(KeyValueClient etcd, BareMember member, int nodes) {
         if (pod % REPLICAS == 0) {
             put("ReplicaSet", "replicasets/@NAMESPACE@/@OWNER@", pod);
         }
-        put("Pod", "pods/@NAMESPACE@/@OWNER@-@POD@", pod);
+        put("Pod", POD_KEY, pod);
+    }
+
+    void setReady(int pod, boolean ready) {
+        String sample = Objects.requireNonNull(SAMPLES.get("Pod"));
+        write(POD_KEY, ready ? sample : sample.replace("\"True\"", "\"False\""), pod);
+    }
+
+    /** Returns an object of a kind, in which only the given words are filled in. */
+    static Document sample(String kind, Map<String, String> words) {
+        String text = Objects.requireNonNull(SAMPLES.get(kind));
+        for (Map.Entry<String, String> word : words.entrySet()) {
+            text = text.replace(word.getKey(), word.getValue());
+        }
+        return Document.parse(text);
     }
 
     private void put(String kind, String key, int number) {
-        String value = expand(Objects.requireNonNull(SAMPLES.get(kind)), number);
+        write(key, Objects.requireNonNull(SAMPLES.get(kind)), number);
+    }
+
+    private void write(String key, String sample, int number) {
+        String value = expand(sample, number);
         var _ =
                 etcd.put(
                         number,

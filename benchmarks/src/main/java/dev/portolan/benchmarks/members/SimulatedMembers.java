@@ -95,9 +95,14 @@ final class SimulatedMembers implements AutoCloseable {
 
     /** Registers all members, and returns once they are healthy. */
     void join(BenchmarkDaemon daemon) {
-        all().forEach(member ->
-                storeCredentials(daemon, member.name().value(), member.kubeconfig()));
-        for (SimulatedCluster member : all()) {
+        join(daemon, all());
+    }
+
+    /** Registers some members, and returns once they are healthy. */
+    void join(BenchmarkDaemon daemon, List<SimulatedCluster> members) {
+        members.forEach(
+                member -> storeCredentials(daemon, member.name().value(), member.kubeconfig()));
+        for (SimulatedCluster member : members) {
             daemon.create(
                     MEMBER_CLUSTERS,
                     """
@@ -122,17 +127,17 @@ final class SimulatedMembers implements AutoCloseable {
                         .formatted(member, Json.tree(Map.of("kubeconfig", kubeconfig.toYaml()))));
     }
 
-    /** Returns true if every member is Ready, with an inventory and a fresh heartbeat. */
+    /**
+     * Returns true if every registered member is Ready, with an inventory and a fresh heartbeat.
+     */
     boolean areHealthy(BenchmarkDaemon daemon) {
         daemon.process().requireAlive();
-        return all().size()
-                == daemon.api().list(MEMBER_CLUSTERS).stream()
-                        .map(MemberCluster::read)
-                        .filter(member ->
-                                member.isReady()
-                                        && member.isAgentReady()
-                                        && !member.status().nodeShapes().isEmpty())
-                        .count();
+        return daemon.api().list(MEMBER_CLUSTERS).stream()
+                .map(MemberCluster::read)
+                .allMatch(member ->
+                        member.isReady()
+                                && member.isAgentReady()
+                                && !member.status().nodeShapes().isEmpty());
     }
 
     /**

@@ -60,6 +60,12 @@ public final class AgentCommand implements Callable<Integer> {
     private String nodeAddress;
 
     @Option(
+            names = "--probe-address",
+            paramLabel = "IP",
+            description = "The local address that answers probes (default: all).")
+    private String probeAddress = "0.0.0.0";
+
+    @Option(
             names = "--probe-port",
             paramLabel = "PORT",
             description = "The port that answers probes (default: ${DEFAULT-VALUE}).")
@@ -158,6 +164,7 @@ public final class AgentCommand implements Callable<Integer> {
     private void startProbeServer(Vertx vertx, BooleanSupplier ready)
             throws IOException, InterruptedException {
         VertxFutures.await(
-                ProbeServer.create(vertx, ready).listen(probePort), Duration.ofMinutes(1));
+                ProbeServer.create(vertx, ready).listen(probePort, probeAddress),
+                Duration.ofMinutes(1));
     }
 }
