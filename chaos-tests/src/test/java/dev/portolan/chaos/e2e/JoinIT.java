@@ -87,6 +87,21 @@ class JoinIT {
     }
 
     @Test
+    void theAgentsCountThePodsAndRestoreADeletedSummary() {
+        LabKubectl alpha = federation.member("alpha").in("portolan-system");
+
+        alpha.run("delete", "configmaps", "--selector=portolan.dev/summary");
+
+        eventually(() ->
+                assertThat(alpha.run("get", "configmaps", "-o", "name"))
+                        .contains("/portolan-summary-"));
+        LabFederation.inEachMember(member ->
+                eventually(() ->
+                        assertThat(federation.condition(member, "SummaryAccepted"))
+                                .startsWith("True")));
+    }
+
+    @Test
     void doctorFindsNothingInAHealthyFederation() {
         federation.awaitHealthy();
 
