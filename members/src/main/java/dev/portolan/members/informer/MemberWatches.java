@@ -134,14 +134,6 @@ public final class MemberWatches implements AutoCloseable {
         return pods.filter(ResourceWatch::isSynced).map(ResourceWatch::objects);
     }
 
-    /** Returns true if the pods and all required types are listed, and their watches are open. */
-    public boolean isWatching() {
-        return pods.filter(ResourceWatch::isWatching).isPresent()
-                && watches.values().stream()
-                        .filter(Entry::isRequired)
-                        .allMatch(entry -> entry.watch().isWatching());
-    }
-
     /** Returns true if a watch has ended because the caches exceeded their memory budget. */
     public boolean hasOverflowed() {
         return watches.values().stream().anyMatch(entry -> entry.watch().hasOverflowed())

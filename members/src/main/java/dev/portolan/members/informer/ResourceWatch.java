@@ -191,11 +191,6 @@ public final class ResourceWatch<V> {
         return informer.hasSynced() && !hasOverflowed();
     }
 
-    /** Returns false while the informer lists, or waits to connect again. */
-    boolean isWatching() {
-        return isSynced() && informer.isWatching();
-    }
-
     /**
      * Returns the API error of the initial list until a retry succeeds, or the failure for an
      * exceeded budget.

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The agent's loop that counts the nodes and pods of its cluster, and publishes their summary. It
- * publishes nothing while its watches may miss a change, so a heartbeat vouches for the content.
+ * The agent's loop that counts the nodes and pods of its cluster, and publishes their summary. A
+ * heartbeat vouches for the content, so after a failure it waits for its watches to resume.
  */
 public final class SummaryPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(SummaryPublisher.class);
@@ -39,6 +39,9 @@ public final class SummaryPublisher {
 
     /** The leader waits for two summaries before a single writer starts elsewhere. */
     private static final int QUICK_HEARTBEATS = 3;
+
+    /** Exceeds the longest backoff of a watch, which gives no sign when it has resumed. */
+    private static final Duration RESUME_TIME = Duration.ofSeconds(7);
 
     private static final Duration DISCOVERY_INTERVAL = Duration.ofMinutes(1);
 
@@ -54,6 +57,7 @@ public final class SummaryPublisher {
     private long discoveryDueNanos = System.nanoTime();
     private long heartbeatDueNanos = System.nanoTime();
     private int quickHeartbeats;
+    private boolean hasFailed;
 
     /**
      * @param apply writes a ConfigMap, or throws a {@link MemberException}
@@ -94,7 +98,8 @@ public final class SummaryPublisher {
                     Thread.sleep(publishIfDue());
                 } catch (RuntimeException e) { // The end of the agent would also end its tunnel.
                     failures.failed(e);
-                    Thread.sleep(heartbeatInterval.dividedBy(5));
+                    hasFailed = true;
+                    Thread.sleep(heartbeatInterval);
                 }
                 var _ =
                         changes.tryAcquire(
@@ -107,9 +112,10 @@ public final class SummaryPublisher {
 
     /** Returns the pause that the writes call for. */
     private Duration publishIfDue() {
-        if (System.nanoTime() - discoveryDueNanos >= 0) {
+        // An overflowed cache is listed again only once in each interval.
+        if ((hasFailed && !source.watches().hasOverflowed())
+                || System.nanoTime() - discoveryDueNanos >= 0) {
             discover();
-            discoveryDueNanos = System.nanoTime() + DISCOVERY_INTERVAL.toNanos();
         }
         source.watches()
                 .listFailure()
@@ -117,9 +123,12 @@ public final class SummaryPublisher {
                 .ifPresent(failure -> {
                     throw MemberException.refused(connection.member(), failure.message());
                 });
+        if (hasFailed) {
+            hasFailed = false;
+            return RESUME_TIME;
+        }
         Map<ResourceKey, Document> live = published.complete(ResourceType.CONFIG_MAPS).orElse(null);
-        MemberSummary summary =
-                live != null && source.watches().isWatching() ? source.next().orElse(null) : null;
+        MemberSummary summary = source.next().orElse(null);
         if (live == null || summary == null) {
             return MIN_PAUSE;
         }
@@ -147,7 +156,15 @@ public final class SummaryPublisher {
         if (source.watches().hasOverflowed() || source.watches().budget().shouldRelist()) {
             source.close();
         }
+        // A watch that has lost its permission retries in silence.
+        for (String type : List.of("nodes", "pods")) {
+            connection
+                    .api()
+                    .requireSuccess(
+                            "list " + type, connection.api().get("api/v1/" + type + "?limit=1"));
+        }
         connection.discover();
+        discoveryDueNanos = System.nanoTime() + DISCOVERY_INTERVAL.toNanos();
         source.start();
         published.watch(
                 ResourceType.CONFIG_MAPS,
