@@ -162,6 +162,7 @@ final class VirtualLeader implements ControlEndpoint {
         var volumes =
                 new ReplicationControllers.Ports(
                         store,
+                        this::state,
                         members.port(),
                         coordinator,
                         scheduler,

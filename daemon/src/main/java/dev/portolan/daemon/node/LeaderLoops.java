@@ -224,6 +224,7 @@ final class LeaderLoops implements AutoCloseable {
         var volumes =
                 new ReplicationControllers.Ports(
                         store,
+                        control::state,
                         members.port(),
                         control.epochs(),
                         ports.placement(),

@@ -13,6 +13,7 @@ import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -46,11 +47,13 @@ public final class ReplicationControllers {
     /**
      * The collaborators of the controllers.
      *
+     * @param states returns the state from which {@code store} serves local reads
      * @param placements finds the clusters where a workload could run, and thus where a replica is
      *     useful
      */
     public record Ports(
             ResourceStore store,
+            Supplier<StoreState> states,
             MemberPort members,
             EpochStore epochs,
             PlacementPreview placements,
@@ -108,6 +111,7 @@ public final class ReplicationControllers {
                 () ->
                         new ApplicationViewReader(
                                 ports.store(),
+                                ports.states(),
                                 ports.members(),
                                 ports.epochs(),
                                 new PlacementVerdictCache(ports.placements(), ticker),

@@ -204,7 +204,7 @@ final class OperationAdmission {
                         primary,
                         List.of(),
                         Optional.empty(),
-                        view.members().values(),
+                        view.members(),
                         group.claims(),
                         view.verdicts());
         return Optional.ofNullable(view.members().get(target))

@@ -15,9 +15,7 @@ import dev.portolan.replication.ReplicationOptions;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,9 +55,13 @@ public final class ReplicationPlanner {
             ClusterName primary,
             List<ClusterName> current,
             Optional<ClusterName> preferred,
-            Collection<MemberCluster> members,
+            Map<ClusterName, MemberCluster> members,
             List<ClaimStorage> claims,
-            List<PlacementVerdict> verdicts) {}
+            Map<ClusterName, PlacementVerdict> verdicts) {
+        private Optional<PlacementVerdict> verdictOn(MemberCluster member) {
+            return Optional.ofNullable(verdicts.get(member.name()));
+        }
+    }
 
     /**
      * The selected members.
@@ -75,15 +76,13 @@ public final class ReplicationPlanner {
     }
 
     public Selection select(Input input, Instant now) {
-        Map<ClusterName, MemberCluster> members = new HashMap<>();
-        input.members().forEach(member -> members.put(member.name(), member));
-
+        Map<ClusterName, MemberCluster> members = input.members();
         Set<String> usedDomains = new HashSet<>();
         MemberCluster primary = members.get(input.primary());
         if (primary != null) {
             usedDomains.add(failureDomain(primary, input.policy()));
         }
-        Iterator<MemberCluster> candidates = candidates(input, members);
+        Iterator<MemberCluster> candidates = candidates(input);
         List<ClusterName> replicas = new ArrayList<>();
         List<String> rejections = new ArrayList<>();
         while (replicas.size() < input.policy().replicas() && candidates.hasNext()) {
@@ -124,11 +123,12 @@ public final class ReplicationPlanner {
      * current replicas do not suffice. A replica on a drained or forbidden member cannot take over,
      * so it stays only for want of another.
      */
-    private static Iterator<MemberCluster> candidates(
-            Input input, Map<ClusterName, MemberCluster> members) {
-        Set<ClusterName> barred = membersWith(input, PlacementVerdict::isBarred);
+    private static Iterator<MemberCluster> candidates(Input input) {
+        Map<ClusterName, MemberCluster> members = input.members();
         Predicate<MemberCluster> isLastResort =
-                member -> barred.contains(member.name()) || pausesWriters(input, member);
+                member ->
+                        input.verdictOn(member).filter(PlacementVerdict::isBarred).isPresent()
+                                || pausesWriters(input, member);
         List<MemberCluster> kept =
                 input.current().stream()
                         .distinct()
@@ -138,8 +138,12 @@ public final class ReplicationPlanner {
                         .toList();
         Iterable<MemberCluster> others =
                 () -> {
-                    LatencyMatrix latency = LatencyMatrix.of(input.members());
-                    Set<ClusterName> full = membersWith(input, PlacementVerdict::lacksRoom);
+                    LatencyMatrix latency = LatencyMatrix.of(members.values());
+                    Predicate<MemberCluster> isFull =
+                            member ->
+                                    input.verdictOn(member)
+                                            .filter(PlacementVerdict::lacksRoom)
+                                            .isPresent();
                     return members.values().stream()
                             .filter(member ->
                                     !member.name().equals(input.primary())
@@ -147,7 +151,7 @@ public final class ReplicationPlanner {
                             .sorted(
                                     Comparator.comparing(isLastResort::test)
                                             .thenComparingInt(member -> rank(input, member))
-                                            .thenComparing(member -> full.contains(member.name()))
+                                            .thenComparing(isFull::test)
                                             .thenComparingDouble(member ->
                                                     latency.between(input.primary(), member.name())
                                                             .orElse(Double.MAX_VALUE))
@@ -155,14 +159,6 @@ public final class ReplicationPlanner {
                             .iterator();
                 };
         return Iterables.concat(kept, others).iterator();
-    }
-
-    private static Set<ClusterName> membersWith(
-            Input input, Predicate<PlacementVerdict> condition) {
-        return input.verdicts().stream()
-                .filter(condition)
-                .map(PlacementVerdict::cluster)
-                .collect(Collectors.toSet());
     }
 
     /**
@@ -218,12 +214,10 @@ public final class ReplicationPlanner {
             // Without a policy, nothing shows that the application may use this member.
             return Optional.of("could not run the workload: no policy places it");
         }
-        return input.verdicts().stream()
-                .filter(verdict -> verdict.cluster().equals(member.name()))
+        return input.verdictOn(member)
                 .filter(verdict ->
                         !isCurrentReplica && !verdict.allowsWithData() && !verdict.lacksRoom())
-                .map(verdict -> "could not run the workload: " + verdict.reason())
-                .findFirst();
+                .map(verdict -> "could not run the workload: " + verdict.reason());
     }
 
     /** Describes the first claim whose mapped storage class the member does not offer. */

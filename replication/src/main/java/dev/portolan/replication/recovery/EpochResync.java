@@ -38,8 +38,9 @@ final class EpochResync {
         if (hasLease && !grant.isRestored()) {
             return Optional.empty();
         }
-        Optional<ClusterName> unreachable = firstUnreachableMember(state);
-        if (!hasLease && grant.isRestored() && unreachable.isPresent()) {
+        Optional<ClusterName> unreachable =
+                !hasLease && grant.isRestored() ? firstUnreachableMember(state) : Optional.empty();
+        if (unreachable.isPresent()) {
             return Optional.of(
                     state.unfenced(
                             state.transitionPhase(),

@@ -172,7 +172,7 @@ public final class RecoveryDecider {
                         RequestedMove.of(context.view())
                                 .map(RequestedMove::target)
                                 .or(context.application().spec()::preferredMember),
-                        context.view().members().values(),
+                        context.view().members(),
                         state.group().claims(),
                         context.view().verdicts()),
                 context.now().wall());

@@ -1,11 +1,13 @@
 package dev.portolan.replication.status;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,12 +27,12 @@ final class StorageClassCondition {
         Set<String> problems = new TreeSet<>();
         for (int i = 0; i < view.groups().size(); i++) {
             GroupDecision decision = decisions.get(i);
-            for (MemberCluster member : view.members().values()) {
-                boolean isNeeded =
-                        decision.replicas().contains(member.name())
-                                || (!decision.shortfall().isEmpty()
-                                        && !view.isGrantedTo(member.name()));
-                if (isNeeded && member.isReady()) {
+            Collection<ClusterName> candidates =
+                    decision.shortfall().isEmpty() ? decision.replicas() : view.members().keySet();
+            for (ClusterName name : candidates) {
+                MemberCluster member = view.members().get(name);
+                boolean isNeeded = decision.replicas().contains(name) || !view.isGrantedTo(name);
+                if (isNeeded && member != null && member.isReady()) {
                     ReplicationPlanner.missingStorageClass(
                                     context.policy(), member, view.groups().get(i).claims())
                             .ifPresent(problem -> problems.add(member.name() + " " + problem));

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
@@ -58,7 +59,7 @@ public record ApplicationView(
         ProtectedApplication application,
         Optional<ReplicationPolicy> policy,
         Optional<Placement> placement,
-        List<PlacementVerdict> verdicts,
+        Map<ClusterName, PlacementVerdict> verdicts,
         Map<ClusterName, MemberCluster> members,
         List<GroupView> groups,
         Optional<ClusterName> attestedStopped,
@@ -72,8 +73,8 @@ public record ApplicationView(
         FederationKey signer,
         ControlState control) {
     public ApplicationView {
-        verdicts = List.copyOf(verdicts);
-        members = Map.copyOf(members);
+        verdicts = Map.copyOf(verdicts);
+        members = PersistentMap.copyOf(members);
         groups = List.copyOf(groups);
         operations = List.copyOf(operations);
         cohort = List.copyOf(cohort);
@@ -315,10 +316,9 @@ public record ApplicationView(
         if (isGrantedTo(member) || application.status().primary().equals(Optional.of(member))) {
             return Optional.empty();
         }
-        return verdicts.stream()
-                .filter(verdict -> verdict.cluster().equals(member) && verdict.isBarred())
+        return Optional.ofNullable(verdicts.get(member))
+                .filter(PlacementVerdict::isBarred)
                 .map(PlacementVerdict::reason)
-                .findFirst()
                 .or(() -> otherClaimsIn(member))
                 .or(() -> workloadDenialIn(member));
     }
@@ -348,9 +348,7 @@ public record ApplicationView(
      */
     public Optional<String> reasonNotToRunOn(ClusterName member) {
         int pods = placement.map(placed -> placed.spec().replicas()).orElse(0);
-        return verdicts.stream()
-                .filter(verdict -> verdict.cluster().equals(member))
-                .findFirst()
+        return Optional.ofNullable(verdicts.get(member))
                 .flatMap(verdict -> reasonNotToRun(verdict, pods))
                 .or(() -> otherClaimsIn(member))
                 .or(() -> denialIn(member).map(CopyDenial::reason))

@@ -13,6 +13,7 @@ import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
@@ -60,6 +61,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -81,6 +83,7 @@ public final class ApplicationViewReader {
             new PlacePermission(false, Set.of(), "no such policy exists");
 
     private final ResourceStore store;
+    private final MemberClusterCache clusterCache;
     private final MemberPort members;
     private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
@@ -92,6 +95,7 @@ public final class ApplicationViewReader {
 
     public ApplicationViewReader(
             ResourceStore store,
+            Supplier<StoreState> states,
             MemberPort members,
             EpochStore epochs,
             PlacementVerdictCache verdictCache,
@@ -104,6 +108,7 @@ public final class ApplicationViewReader {
         this.epochs = epochs;
         this.executor = executor;
         this.verdictCache = verdictCache;
+        clusterCache = new MemberClusterCache(states);
         fetcher = new VolumeGroupFetcher(members, executor, ticker, memberTimeout);
         copies = new CopyPreview(store, members, admission);
         // A primary's request for a vote may already have waited a tenth of the timeout for a
@@ -122,7 +127,7 @@ public final class ApplicationViewReader {
 
     /** Reads the VolumeGroups from the members. */
     public Result read(ProtectedApplication application) throws InterruptedException {
-        Map<ClusterName, MemberCluster> clusters = clusters();
+        Map<ClusterName, MemberCluster> clusters = clusterCache.current();
         return read(
                 application,
                 clusters,
@@ -132,11 +137,12 @@ public final class ApplicationViewReader {
     /**
      * Takes the VolumeGroups from the members' watches, so the result {@linkplain MemberPort#cached
      * may be out of date}. Empty if a Ready member's watch is not in sync, or an object cannot be
-     * read.
+     * read. Each call looks at every such watch, because no event announces all the ways in which
+     * one stops being complete, and its member may then hide a VolumeGroup.
      */
     public Optional<Result> readCached(ProtectedApplication application)
             throws InterruptedException {
-        Map<ClusterName, MemberCluster> clusters = clusters();
+        Map<ClusterName, MemberCluster> clusters = clusterCache.current();
         Map<ClusterName, Map<ResourceKey, Document>> caches = new HashMap<>();
         for (MemberCluster member : clusters.values()) {
             if (member.isReady() && !member.lacksApi(VolumeGroup.API)) {
@@ -185,14 +191,6 @@ public final class ApplicationViewReader {
         List<GroupView> read(
                 Collection<GroupName> names, VolumeGroupLayout layout, Set<ClusterName> involved)
                 throws InterruptedException;
-    }
-
-    private Map<ClusterName, MemberCluster> clusters() {
-        Map<ClusterName, MemberCluster> clusters = new HashMap<>();
-        list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)
-                .flatMap(stored -> parse(stored, MemberCluster::read).stream())
-                .forEach(member -> clusters.put(member.name(), member));
-        return clusters;
     }
 
     private Result read(
@@ -248,7 +246,7 @@ public final class ApplicationViewReader {
                         workload.map(document ->
                                         verdictCache.get(
                                                 application.workloadKey(), document, mayStopSoon))
-                                .orElse(List.of()),
+                                .orElse(Map.of()),
                         clusters,
                         groups,
                         ApplicationView.running(operations)
@@ -564,7 +562,7 @@ public final class ApplicationViewReader {
      * Parses an object, and treats an invalid one as absent. Reporting it to its author is left to
      * admission.
      */
-    private static <T> Optional<T> parse(StoredObject stored, Function<Document, T> reader) {
+    static <T> Optional<T> parse(StoredObject stored, Function<Document, T> reader) {
         try {
             return Optional.of(reader.apply(stored.content()));
         } catch (DocumentException e) {

@@ -4,6 +4,7 @@ import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
@@ -14,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is
@@ -26,7 +28,7 @@ public final class PlacementVerdictCache {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     private final PlacementPreview preview;
-    private final Cache<ResourceKey, List<PlacementVerdict>> entries;
+    private final Cache<ResourceKey, Map<ClusterName, PlacementVerdict>> entries;
 
     public PlacementVerdictCache(PlacementPreview preview, Ticker ticker) {
         this.preview = preview;
@@ -39,8 +41,8 @@ public final class PlacementVerdictCache {
      * @param fresh true to bypass the cache, as before a move
      * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
      */
-    List<PlacementVerdict> get(ResourceKey key, Document workload, boolean fresh) {
-        List<PlacementVerdict> verdicts = fresh ? null : entries.getIfPresent(key);
+    Map<ClusterName, PlacementVerdict> get(ResourceKey key, Document workload, boolean fresh) {
+        Map<ClusterName, PlacementVerdict> verdicts = fresh ? null : entries.getIfPresent(key);
         if (verdicts == null) {
             verdicts = load(key, workload);
             entries.put(key, verdicts);
@@ -48,16 +50,20 @@ public final class PlacementVerdictCache {
         return verdicts;
     }
 
-    private List<PlacementVerdict> load(ResourceKey key, Document workload) {
+    private Map<ClusterName, PlacementVerdict> load(ResourceKey key, Document workload) {
         try {
             return switch (preview.preview(workload)) {
                 // Verdicts are rendered lazily. Copy them so that this happens only once.
-                case PlacementPreview.Planned planned -> List.copyOf(planned.plan().verdicts());
-                case PlacementPreview.NotSelected none -> List.of();
+                case PlacementPreview.Planned planned ->
+                        planned.plan().verdicts().stream()
+                                .collect(
+                                        Collectors.toUnmodifiableMap(
+                                                PlacementVerdict::cluster, verdict -> verdict));
+                case PlacementPreview.NotSelected none -> Map.of();
             };
         } catch (DocumentException e) {
             LOG.warn("event=unreadable object=\"{}\" reason=\"{}\"", key, e.getMessage());
-            return List.of();
+            return Map.of();
         }
     }
 }

@@ -50,6 +50,7 @@ class DrillSchedulerTest {
         var ports =
                 new ReplicationControllers.Ports(
                         store,
+                        store::state,
                         new FakeVolumeMemberPort(Map.of()),
                         new FakeEpochs(),
                         _ -> new PlacementPreview.NotSelected("no policy"),

@@ -144,6 +144,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
         var ports =
                 new ReplicationControllers.Ports(
                         store,
+                        store::state,
                         this,
                         epochs,
                         _ -> new PlacementPreview.NotSelected("no policy"),

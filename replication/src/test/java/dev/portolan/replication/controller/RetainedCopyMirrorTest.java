@@ -52,6 +52,7 @@ final class RetainedCopyMirrorTest {
         var ports =
                 new ReplicationControllers.Ports(
                         store,
+                        store::state,
                         new FakeVolumeMemberPort(Map.of(FRA, fra)),
                         new FakeEpochs(),
                         _ -> new PlacementPreview.NotSelected("no policy"),

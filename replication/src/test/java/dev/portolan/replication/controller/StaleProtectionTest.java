@@ -185,6 +185,7 @@ final class StaleProtectionTest {
         var ports =
                 new ReplicationControllers.Ports(
                         store,
+                        store::state,
                         members,
                         new FakeEpochs(),
                         _ -> new PlacementPreview.NotSelected("no policy"),

@@ -1,6 +1,7 @@
 package dev.portolan.replication.fake;
 
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -38,6 +39,10 @@ public final class BreakableStore implements ResourceStore, AutoCloseable {
                 get(key, ReadConsistency.LOCAL).isPresent()
                         ? new Write.Update(key, content, Optional.empty())
                         : Write.create(key, content));
+    }
+
+    public StoreState state() {
+        return store.state();
     }
 
     void remove(ResourceKey key) {

@@ -298,6 +298,7 @@ public final class ReplicationTestbed implements AutoCloseable {
         var ports =
                 new ReplicationControllers.Ports(
                         store,
+                        store::state,
                         new FakeVolumeMemberPort(members),
                         epochs,
                         _ -> preview(),

@@ -4,6 +4,8 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -233,12 +235,14 @@ class ReplicationPlannerTest {
                         new ClusterName("fra"),
                         List.of(vir),
                         Optional.of(new ClusterName("lon")),
-                        List.of(
-                                fra().build(),
-                                clusterWithStorage("lon").build(),
-                                clusterWithStorage("vir").build()),
+                        Maps.uniqueIndex(
+                                List.of(
+                                        fra().build(),
+                                        clusterWithStorage("lon").build(),
+                                        clusterWithStorage("vir").build()),
+                                MemberCluster::name),
                         List.of(),
-                        List.of());
+                        Map.of());
         assertThat(planner.select(unselected, NOW).replicas()).containsExactly(vir);
     }
 
@@ -291,7 +295,7 @@ class ReplicationPlannerTest {
                         new ClusterName("fra"),
                         current.stream().map(ClusterName::new).toList(),
                         Optional.empty(),
-                        clusters,
+                        Maps.uniqueIndex(clusters, MemberCluster::name),
                         List.of(
                                 new ClaimStorage(
                                         "data-orders-0",
@@ -301,7 +305,7 @@ class ReplicationPlannerTest {
                                         Map.of(),
                                         "Filesystem",
                                         VolumeGroup.ClaimSource.Template)),
-                        List.of(verdict)),
+                        Map.of(verdict.cluster(), verdict)),
                 NOW);
     }
 }

@@ -54,7 +54,7 @@ class FailoverOrderTest {
                         application,
                         Optional.empty(),
                         Optional.empty(),
-                        List.of(),
+                        Map.of(),
                         Map.of(),
                         List.of(),
                         Optional.empty(),

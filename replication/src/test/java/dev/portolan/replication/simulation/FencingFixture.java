@@ -1,5 +1,7 @@
 package dev.portolan.replication.simulation;
 
+import com.google.common.collect.Maps;
+
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
@@ -139,9 +141,9 @@ final class FencingFixture {
                         status),
                 Optional.of(policy),
                 Optional.of(PLACEMENT),
-                members.keySet().stream()
-                        .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
-                        .toList(),
+                Maps.toMap(
+                        members.keySet(),
+                        name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", "")),
                 members,
                 List.of(group),
                 attestedStopped,

@@ -203,7 +203,7 @@ class ProtectionStatusBuilderTest {
                 application(before),
                 Optional.empty(),
                 Optional.empty(),
-                List.of(),
+                Map.of(),
                 Map.of(),
                 List.of(groups),
                 Optional.empty(),
