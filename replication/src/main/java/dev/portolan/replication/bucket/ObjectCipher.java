@@ -20,7 +20,6 @@ import java.io.OutputStream;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 
@@ -51,7 +50,7 @@ final class ObjectCipher {
 
     /** Returns a stream that replaces the content of a file. */
     OutputStream encrypt(String key, Path file) throws IOException {
-        OutputStream out = Files.newOutputStream(file, StandardOpenOption.TRUNCATE_EXISTING);
+        OutputStream out = ScratchFiles.overwrite(file);
         try {
             return new BufferedOutputStream(
                     new ZstdOutputStreamNoFinalizer(

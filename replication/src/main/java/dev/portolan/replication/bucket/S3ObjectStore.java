@@ -38,9 +38,7 @@ import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -191,9 +189,7 @@ public final class S3ObjectStore implements ObjectStore {
                                                 .key(root + item.key())
                                                 .versionId(Strings.emptyToNull(item.version())),
                                 (response, body) -> {
-                                    try (OutputStream out =
-                                            Files.newOutputStream(
-                                                    file, StandardOpenOption.TRUNCATE_EXISTING)) {
+                                    try (OutputStream out = ScratchFiles.overwrite(file)) {
                                         long copied =
                                                 ByteStreams.limit(body, item.bytes() + 1)
                                                         .transferTo(out);
