@@ -150,9 +150,15 @@ class SummaryTest {
         putPod("a", "ReplicaSet", "web", "n0", 0, false);
         for (int number = 0; number < 5_000; number++) {
             var key = new ResourceKey(ResourceType.PODS, Namespace.of("flood"), "p-" + number);
-            String pod =
-                    "{'metadata': {'namespace': 'flood'}, 'spec': {'serviceAccountName': 's-%d'}}";
-            pods = pods.updated(key, PodRecord.of(key, json(pod.formatted(number)), false));
+            pods =
+                    pods.updated(
+                            key,
+                            PodRecord.of(
+                                    key,
+                                    json(
+                                            "{'metadata': {'namespace': 'flood'}, 'spec': {'serviceAccountName': 's-%d'}}"
+                                                    .formatted(number)),
+                                    false));
         }
         publish(agent);
 
@@ -274,15 +280,16 @@ class SummaryTest {
     }
 
     private void putNode(String name, boolean isCordoned) {
-        String node =
-                """
-                {'metadata': {'name': '%s', 'labels': {'zone': 'a'}}, 'spec': {'unschedulable': %s},
-                 'status': {'allocatable': {'cpu': '8', 'pods': '110'}, 'conditions': [{'type': 'Ready', 'status': 'True'}]}}
-                """;
         nodes =
                 nodes.with(
                         ResourceKey.of(ResourceType.NODES, name),
-                        SummaryCollector.reduceNode(json(node.formatted(name, isCordoned))));
+                        SummaryCollector.reduceNode(
+                                json(
+                                        """
+                                        {'metadata': {'name': '%s', 'labels': {'zone': 'a'}}, 'spec': {'unschedulable': %s},
+                                         'status': {'allocatable': {'cpu': '8', 'pods': '110'}, 'conditions': [{'type': 'Ready', 'status': 'True'}]}}
+                                        """
+                                                .formatted(name, isCordoned))));
     }
 
     /** A pod without an owner is one that a StatefulSet has left. */
@@ -293,20 +300,19 @@ class SummaryTest {
             String node,
             int second,
             boolean isTerminating) {
-        String text =
-                """
+        Document pod =
+                json("""
                 {'metadata': {'namespace': 'shop', 'name': '%1$s', 'uid': 'uid-%1$s', 'creationTimestamp': '%3$s',
                               'labels': {'statefulset.kubernetes.io/pod-name': '%1$s'}},
                  'spec': {'nodeName': '%2$s', 'containers': [{'resources': {'requests': {'cpu': '1'}}, 'envFrom': [{'secretRef': {'name': 'key'}}]}]},
                  'status': {'conditions': [{'type': 'Ready', 'status': '%4$s', 'lastTransitionTime': '%3$s'},
                                            {'type': 'PodScheduled', 'reason': 'Unschedulable'}]}}
-                """;
-        Document pod =
-                json(text.formatted(
-                                name,
-                                node,
-                                START.plusSeconds(second),
-                                node.isEmpty() ? "False" : "True"))
+                """
+                                .formatted(
+                                        name,
+                                        node,
+                                        START.plusSeconds(second),
+                                        node.isEmpty() ? "False" : "True"))
                         .edit(root -> {
                             ObjectNode metadata = root.withObject("/metadata");
                             if (!ownerKind.isEmpty()) {
