@@ -165,14 +165,15 @@ class PropagationIT {
 
         assertThat(alpha.field("deployment/scaled", "{.spec.replicas}")).isEqualTo("3");
         assertThat(alpha.run("get", "events")).doesNotContain("Scaled down");
-        assertThat(
-                        Placement.read(control.get("placement/scaled-deployment"))
-                                .status()
-                                .clusters()
-                                .getFirst()
-                                .observed()
-                                .pods())
-                .isEqualTo(3);
+        eventually(() ->
+                assertThat(
+                                Placement.read(control.get("placement/scaled-deployment"))
+                                        .status()
+                                        .clusters()
+                                        .getFirst()
+                                        .observed()
+                                        .pods())
+                        .isEqualTo(3));
         assertThat(namespace.events("scaled", "ScaledByMember")).hasSize(1);
 
         alpha.run("delete", "hpa/scaled");

@@ -159,7 +159,9 @@ record FederationStatus(
     private static Stream<String> problems(MemberCluster member) {
         List<Condition> conditions = new ArrayList<>(member.status().conditions());
         if (!member.isReady()) {
-            conditions.removeIf(condition -> condition.type().equals(MemberCluster.AGENT_READY));
+            conditions.removeIf(condition ->
+                    condition.type().equals(MemberCluster.AGENT_READY)
+                            || condition.type().equals(MemberCluster.SUMMARY_ACCEPTED));
         }
         return failedConditions(member.name().value(), conditions);
     }

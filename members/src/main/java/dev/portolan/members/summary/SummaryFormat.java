@@ -113,8 +113,7 @@ public final class SummaryFormat {
                         .distinct()
                         .count();
         long bytes = groups.stream().mapToLong(PodGroup::bytes).sum();
-        return Math.max(
-                (double) bytes / MAX_SHARD_BYTES, names > MAX_RESOURCE_NAMES ? (double) names : 0);
+        return Math.max((double) bytes / MAX_SHARD_BYTES, (double) names / MAX_RESOURCE_NAMES);
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.ProbeFailure;
+import dev.portolan.members.connect.ProbeLiveness;
 import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.health.ProbedMember;
 import dev.portolan.members.informer.MemberSnapshot;
@@ -120,7 +121,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     /** Guarded by this. */
     private final SummarySource summaries;
 
-    /** The result of the last direct look at the nodes, while no summary is current. */
+    /**
+     * Comes from the summary or, while that is stale and nothing replaces it, from a direct read.
+     */
     private volatile boolean lacksReadyNode;
 
     /** The summary of the last observation. */
@@ -191,7 +194,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             }
             onChange.run();
         }
-        lacksReadyNode = isBlind() && SummarySource.lacksReadyNode(connection);
+        if (isBlind()) {
+            lacksReadyNode = SummarySource.lacksReadyNode(connection);
+        }
     }
 
     /** An agent dies with the last node, so the loss of all must show without a summary. */
@@ -291,7 +296,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
 
     @Override
     public synchronized Optional<ProbeFailure> failure() {
-        if (isBlind() ? lacksReadyNode : current && summary.nodes().lacksReadyNode()) {
+        if (lacksReadyNode && (current || isBlind())) {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.NoReadyNodes,
@@ -404,12 +409,12 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         MemberView before = statusCache.view(connection.member());
 
         // Edits wait for the other lists, which a long one of pods would slow. So a new leader
-        // starts that last.
+        // starts that last. The summary of a member that has gone silent is not worth replacing.
+        boolean mayListPods =
+                (!isLarge || before.observed() || snapshot.synced())
+                        && !(before.isReady() && before.health().liveness() == ProbeLiveness.NONE);
         SummarySource.Reading reading =
-                summaries.update(
-                        context.needsPodAddresses(),
-                        !isLarge || before.observed() || snapshot.synced(),
-                        now);
+                summaries.update(context.needsPodAddresses(), mayListPods, now);
         statusCache.updateIfPresent(
                 connection.member(), view -> view.withSummary(reading.status()));
         boolean lacksPods = reading.summary().isEmpty();
@@ -441,6 +446,9 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
             statusCache.update(
                     connection.member(), view -> view.withPreliminary(Optional.of(observation)));
             return false;
+        }
+        if (!summaries.isBlind(now)) {
+            lacksReadyNode = counts.nodes().lacksReadyNode();
         }
         summary = counts;
         podsByWorkload = views.podsByWorkload();

@@ -125,8 +125,8 @@ class MemberProberIT {
                                             new Reply(
                                                     200,
                                                     "{'groupVersion': 'v1', 'resources': [{'name':"
-                                                            + " 'pods', 'kind': 'Pod'}]}");
-                                    case "/api/v1/pods" ->
+                                                            + " 'services', 'kind': 'Service'}]}");
+                                    case "/api/v1/services" ->
                                             new Reply(
                                                     403,
                                                     "{'apiVersion': 'v1', 'kind': 'Status', 'code':"
@@ -134,7 +134,7 @@ class MemberProberIT {
                                     default -> emptyCluster(path);
                                 },
                         "Forbidden");
-        assertThat(health.message()).contains("list pods: not you");
+        assertThat(health.message()).contains("list services: not you");
     }
 
     @Test
