@@ -31,6 +31,8 @@ public final class MemberWatches implements AutoCloseable {
         /** Snapshots go on without the type, so one broken kind does not block the member. */
         OPTIONAL,
 
+        /** As {@link #OPTIONAL}, but snapshots do not wait for the first attempt either. */
+        UNAWAITED,
         /** Snapshots leave the type out; see {@link #complete}. */
         SEPARATE
     }
@@ -47,6 +49,7 @@ public final class MemberWatches implements AutoCloseable {
 
         boolean isSyncedOrSkippable() {
             return requirement == SyncRequirement.SEPARATE
+                    || requirement == SyncRequirement.UNAWAITED
                     || watch.isSynced()
                     || (!isRequired() && watch.hasFailed());
         }

@@ -2,9 +2,12 @@ package dev.portolan.members.informer;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import static dev.portolan.members.informer.PodRecord.SHARED;
+
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.google.common.collect.Lists;
 
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
@@ -62,18 +65,20 @@ public record PodGroup(
             Map<String, String> orphanLabels) {
         public Traits {
             requireNonNull(spec, "spec");
-            requireNonNull(state, "state");
+            state = SHARED.intern(requireNonNull(state, "state"));
             requireNonNull(binding, "binding");
             orphanLabels = Map.copyOf(orphanLabels);
             // An all-zero vector is omitted from the JSON, so it arrives as null.
-            usage = usage == null ? ResourceVector.ZERO : usage;
+            usage = usage == null ? ResourceVector.ZERO : SHARED.intern(usage);
         }
     }
 
     public PodGroup {
+        key = key.interned();
         requireNonNull(traits, "traits");
-        requireNonNull(lastCreatedAt, "lastCreatedAt");
-        readySince = List.copyOf(readySince);
+        lastCreatedAt = SHARED.intern(requireNonNull(lastCreatedAt, "lastCreatedAt"));
+        readySince = List.copyOf(Lists.transform(readySince, SHARED::intern));
+        identities = identities.isEmpty() ? Map.of() : identities;
     }
 
     /**
@@ -85,11 +90,6 @@ public record PodGroup(
         checkArgument(
                 key.type().equals(ResourceType.PODS) && !key.namespace().isNone(),
                 "%s is no pod",
-                key);
-        checkArgument(
-                spec().uses().stream()
-                        .allMatch(used -> used.type() != null && used.namespace() != null),
-                "%s uses an object whose type or namespace is missing",
                 key);
         checkArgument(count > 0, "%s has %s pods", key, count);
         checkArgument(

@@ -1,6 +1,7 @@
 package dev.portolan.members.informer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.math.IntMath;
 
@@ -48,7 +49,7 @@ public record PodRecord(
         boolean hasStableName,
         Optional<PodIdentity> identity,
         Map<String, String> orphanLabels) {
-    private static final WeakInterner SHARED = new WeakInterner();
+    static final WeakInterner SHARED = new WeakInterner();
     private static final ResourceVector ONE_POD = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
     private static final Set<String> IMAGE_FAILURES =
             Set.of("ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull");
@@ -63,6 +64,11 @@ public record PodRecord(
 
     /** A reference to the controller of an object. */
     public record Owner(String apiVersion, String kind, String name, String uid) {
+        public Owner {
+            apiVersion = SHARED.intern(apiVersion);
+            kind = SHARED.intern(kind);
+        }
+
         public static Optional<Owner> of(Document object) {
             return ObjectFields.managingOwner(object)
                     .map(owner ->
@@ -82,7 +88,7 @@ public record PodRecord(
      */
     public record Spec(Optional<Owner> owner, String revision, List<ResourceKey> uses) {
         public Spec {
-            uses = List.copyOf(uses);
+            uses = List.copyOf(Lists.transform(uses, ResourceKey::interned));
         }
 
         public boolean isOwnedBy(String kind) {

@@ -10,7 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Gatherers;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal
@@ -20,7 +22,7 @@ import java.util.stream.Gatherers;
  * nodes of its middle shape. Pure.
  */
 final class CapacityHistogram {
-    static final int MAX_EXACT_SHAPES = 256;
+    static final int MAX_EXACT_SHAPES = 64;
 
     private static final Comparator<NodeShape> LARGEST_FIRST =
             Comparator.comparingLong((NodeShape shape) ->
@@ -48,14 +50,23 @@ final class CapacityHistogram {
                                         count,
                                         node.pool(),
                                         node.numa())));
-        int shapesPerBucket = Math.ceilDiv(nodes.elementSet().size(), MAX_EXACT_SHAPES);
+        int distinct = nodes.elementSet().size();
         return byPool.values().stream()
                 .flatMap(shapes ->
-                        shapes.stream()
-                                .sorted(LARGEST_FIRST)
-                                .gather(Gatherers.windowFixed(shapesPerBucket)))
+                        buckets(shapes, Math.ceilDiv(shapes.size() * MAX_EXACT_SHAPES, distinct)))
                 .map(CapacityHistogram::mean)
                 .toList();
+    }
+
+    /** The buckets grow with each step, because the emptiest nodes decide whether a pod fits. */
+    private static Stream<List<NodeShape>> buckets(List<NodeShape> shapes, int maxBuckets) {
+        List<NodeShape> sorted = shapes.stream().sorted(LARGEST_FIRST).toList();
+        int count = Math.min(maxBuckets, sorted.size());
+        IntUnaryOperator start =
+                bucket -> bucket + (sorted.size() - count) * bucket * bucket / (count * count);
+        return IntStream.range(0, count)
+                .mapToObj(bucket ->
+                        sorted.subList(start.applyAsInt(bucket), start.applyAsInt(bucket + 1)));
     }
 
     private static NodeShape mean(List<NodeShape> shapes) {

@@ -48,7 +48,7 @@ public final class InventoryCollector {
                     AdmissionSummary.RUNTIME_CLASSES,
                     AdmissionSummary.LIMIT_RANGES);
 
-    private final Map<ResourceKey, ResourceVector> foreignByGroup = new HashMap<>();
+    private final Map<ResourceKey, PodGroup> foreignGroups = new HashMap<>();
     private ResourceVector foreign = ResourceVector.ZERO;
     private Set<ResourceType> listedTypes = Set.of();
 
@@ -72,15 +72,15 @@ public final class InventoryCollector {
      * @param group empty if it is gone, or belongs to a Placement of this federation
      */
     public void onForeignChanged(ResourceKey key, Optional<PodGroup> group) {
-        ResourceVector before = foreignByGroup.getOrDefault(key, ResourceVector.ZERO);
-        ResourceVector after =
-                group.filter(pods -> pods.traits().binding() != PodGroup.Binding.LOST)
-                        .map(pods -> pods.usage().times(pods.count()))
-                        .orElse(ResourceVector.ZERO);
-        if (!after.equals(before)) {
-            foreign = foreign.replaceTerm(before, after);
-            foreignByGroup.compute(key, (_, _) -> after.equals(ResourceVector.ZERO) ? null : after);
-        }
+        PodGroup before = foreignGroups.get(key);
+        PodGroup after = foreignGroups.compute(key, (_, _) -> group.orElse(null));
+        foreign = foreign.replaceTerm(usageOf(before), usageOf(after));
+    }
+
+    private static ResourceVector usageOf(@Nullable PodGroup pods) {
+        return pods == null || pods.traits().binding() == PodGroup.Binding.LOST
+                ? ResourceVector.ZERO
+                : pods.usage().times(pods.count());
     }
 
     /**

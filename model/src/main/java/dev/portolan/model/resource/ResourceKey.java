@@ -1,14 +1,23 @@
 package dev.portolan.model.resource;
 
+import dev.portolan.model.collection.WeakInterner;
+
 /**
  * The unique key of a stored object. Keys sort by type, namespace and name, which is the order of
  * list results.
  */
 public record ResourceKey(ResourceType type, Namespace namespace, String name)
         implements Comparable<ResourceKey> {
+    private static final WeakInterner SHARED = new WeakInterner();
+
     /** Returns the key of a cluster-scoped object. */
     public static ResourceKey of(ResourceType type, String name) {
         return new ResourceKey(type, Namespace.NONE, name);
+    }
+
+    /** Returns an equal key that shares its parts with others, for a cache that holds many. */
+    public ResourceKey interned() {
+        return SHARED.intern(new ResourceKey(SHARED.intern(type), SHARED.intern(namespace), name));
     }
 
     @Override

@@ -75,7 +75,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     ResourceType.SERVICE_EXPORTS);
     private static final Set<ResourceType> LABEL_FILTERED_TYPES =
             Set.of(
-                    ResourceType.PODS,
                     ResourceType.CONFIG_MAPS,
                     ResourceType.SECRETS,
                     ResourceType.SERVICE_ACCOUNTS,
@@ -362,6 +361,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     public static boolean alwaysWatches(ResourceType type) {
         return UNFILTERED_TYPES.contains(type)
                 || LABEL_FILTERED_TYPES.contains(type)
+                || type.equals(ResourceType.PODS)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || InventoryCollector.OPTIONAL_TYPES.contains(type)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
@@ -413,23 +413,28 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         boolean mayListPods =
                 (!isLarge || before.observed() || snapshot.synced())
                         && !(before.isReady() && before.health().liveness() == ProbeLiveness.NONE);
+        if (mayListPods) {
+            // To find the propagated Pods, the API server reads all.
+            watch(ResourceType.PODS, federationSelector(), SyncRequirement.UNAWAITED);
+        }
         SummarySource.Reading reading =
                 summaries.update(context.needsPodAddresses(), mayListPods, now);
         statusCache.updateIfPresent(
                 connection.member(), view -> view.withSummary(reading.status()));
-        boolean lacksPods = reading.summary().isEmpty();
+        Optional<MemberSummary> pods =
+                reading.summary().filter(_ -> snapshot.hasTried(ResourceType.PODS));
+        boolean lacksPods = pods.isEmpty();
         if (!snapshot.synced() || (lacksPods && before.observed())) {
             return false;
         }
-        MemberSummary counts = reading.summary().orElse(MemberSummary.EMPTY);
+        MemberSummary counts = pods.orElse(MemberSummary.EMPTY);
         MemberViewUpdater views =
                 updater == null || !updater.rules().equals(rules) || probation.isDueToEnd(now)
                         ? new MemberViewUpdater(
                                 connection.member(), federation, rules, probation::readyLimit)
                         : updater;
         updater = null; // An updater that throws is not used again.
-        reading.summary()
-                .ifPresent(_ -> probation.recordObservation(counts.groups().values(), now));
+        pods.ifPresent(_ -> probation.recordObservation(counts.groups().values(), now));
         MemberView.Observation observation =
                 views.next(
                         new MemberViewUpdater.Input(
@@ -502,13 +507,16 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                 Sets.union(
                         unfiltered,
                         Sets.union(context.appliedTypes(), context.desiredState().types()))) {
+            if (alwaysWatches(type)) {
+                continue;
+            }
             Map<String, String> labels =
                     unfiltered.contains(type)
                                     || MemberView.LOCAL_TYPES.contains(type)
                                     || DesiredObject.isWorkload(type)
                             ? Map.of()
                             : federationSelector();
-            if ((kinds.containsKey(type) || routeTypes.contains(type)) && !alwaysWatches(type)) {
+            if (kinds.containsKey(type) || routeTypes.contains(type)) {
                 watches.dropIfOutdated(type, labels);
             }
             watch(type, labels, SyncRequirement.OPTIONAL);

@@ -201,7 +201,7 @@ final class MemberViewUpdater {
             Set<ServiceRef> outdatedServices) {
         Optional<Document> after = input.snapshot().find(key);
         inventory.onChanged(key);
-        usedObjects.onChanged(key, after);
+        usedObjects.onChanged(key, before, after);
         adoptable.onStrayChanged(key, Optional.empty());
         adoptable.onChanged(key.type(), before, after);
         orphans.onChanged(key, after).ifPresent(outdated::add);

@@ -192,7 +192,7 @@ final class PodIndex {
         String name = owner.name();
         ResourceType type =
                 ResourceTypeResolver.resolve(owner.apiVersion(), owner.kind(), List.of());
-        var conventional = new ResourceKey(type, namespace, name);
+        ResourceKey conventional = new ResourceKey(type, namespace, name).interned();
         if (!type.group().contains(".")) {
             return conventional;
         }

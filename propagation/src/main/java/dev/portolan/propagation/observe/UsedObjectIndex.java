@@ -17,8 +17,6 @@ import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ObjectReferences;
 import dev.portolan.model.workload.PodTemplatePaths;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,7 +39,6 @@ final class UsedObjectIndex {
     private static final Set<String> BUILT_IN =
             Set.of("configmaps/kube-root-ca.crt", "serviceaccounts/default");
 
-    private final Map<ResourceKey, String> referencesByUser = new HashMap<>();
     private final Multiset<ResourceKey> userCounts = HashMultiset.create();
     private PersistentSet<ResourceKey> used = PersistentSet.empty();
 
@@ -59,11 +56,10 @@ final class UsedObjectIndex {
     }
 
     /** Follows a change of an object of any type. */
-    void onChanged(ResourceKey user, Optional<Document> cached) {
-        String before = referencesByUser.getOrDefault(user, "");
+    void onChanged(ResourceKey user, Optional<Document> old, Optional<Document> cached) {
+        String before = old.map(object -> referencesOf(user, object)).orElse("");
         String after = cached.map(object -> referencesOf(user, object)).orElse("");
         if (!before.equals(after)) {
-            referencesByUser.compute(user, (_, _) -> after.isEmpty() ? null : after);
             decode(after, user.namespace()).forEach(key -> count(key, 1));
             decode(before, user.namespace()).forEach(key -> count(key, -1));
         }
@@ -136,6 +132,7 @@ final class UsedObjectIndex {
                 .splitToStream(references)
                 .map(reference -> reference.split("/", 2))
                 .filter(parts -> parts.length == 2)
-                .map(parts -> new ResourceKey(ResourceType.parse(parts[0]), namespace, parts[1]));
+                .map(parts -> new ResourceKey(ResourceType.parse(parts[0]), namespace, parts[1]))
+                .map(ResourceKey::interned);
     }
 }

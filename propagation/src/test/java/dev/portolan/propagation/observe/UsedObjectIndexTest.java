@@ -33,15 +33,15 @@ class UsedObjectIndexTest {
                                 root.withObject(podSpec + "/volumes/0/configMap")
                                         .put("name", "v1"));
         var index = new UsedObjectIndex();
-        index.onChanged(
-                new ResourceKey(type, SHOP, "a"), CachedFields.reduce(type, user, FEDERATION));
-        index.onChanged(new ResourceKey(type, SHOP, "b"), Optional.of(user));
+        Optional<Document> reduced = CachedFields.reduce(type, user, FEDERATION);
+        index.onChanged(new ResourceKey(type, SHOP, "a"), Optional.empty(), reduced);
+        index.onChanged(new ResourceKey(type, SHOP, "b"), Optional.empty(), Optional.of(user));
 
-        index.onChanged(new ResourceKey(type, SHOP, "b"), Optional.empty());
+        index.onChanged(new ResourceKey(type, SHOP, "b"), Optional.of(user), Optional.empty());
         assertThat(index.used())
                 .containsExactly(new ResourceKey(ResourceType.CONFIG_MAPS, SHOP, "v1"));
 
-        index.onChanged(new ResourceKey(type, SHOP, "a"), Optional.empty());
+        index.onChanged(new ResourceKey(type, SHOP, "a"), reduced, Optional.empty());
         assertThat(index.used()).isEmpty();
     }
 
