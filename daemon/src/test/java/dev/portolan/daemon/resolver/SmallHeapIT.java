@@ -31,7 +31,7 @@ class SmallHeapIT {
     void answersEveryName(String plugin, int records, int names) throws Exception {
         int port = LocalPorts.findFree(1).getFirst();
         Path log = directory.resolve("log");
-        Process resolver = start(writeCorefile(port, plugin, records), log);
+        Process resolver = start("-Xmx24m", writeCorefile(port, plugin, records), log);
         try {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
@@ -58,11 +58,11 @@ class SmallHeapIT {
                                 port, plugin, Files.writeString(directory.resolve("zone"), zone)));
     }
 
-    private static Process start(Path corefile, Path log) throws IOException {
+    static Process start(String heapOption, Path corefile, Path log) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@../deploy/jvm/dns.options",
-                        "-Xmx24m",
+                        heapOption,
                         "-XX:TieredStopAtLevel=1",
                         // The indexes of the jars on the tests' class path would fill a third of
                         // this heap.

@@ -10,4 +10,20 @@ import java.util.random.RandomGenerator;
  * receives it through the constructor of its {@link PluginSetup}.
  */
 public record PluginServices(
-        PrometheusMeterRegistry registry, InstantSource clock, RandomGenerator random) {}
+        PrometheusMeterRegistry registry,
+        InstantSource clock,
+        RandomGenerator random,
+        ClientMemory queryMemory,
+        ClientMemory connectionMemory) {
+
+    /** Sizes the clients' memory from the heap. */
+    public PluginServices(
+            PrometheusMeterRegistry registry, InstantSource clock, RandomGenerator random) {
+        this(
+                registry,
+                clock,
+                random,
+                ClientMemory.forQueries(Runtime.getRuntime().maxMemory(), registry),
+                ClientMemory.forConnections(Runtime.getRuntime().maxMemory(), registry));
+    }
+}

@@ -1,10 +1,12 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.HttpLimits;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.tls.DnsTlsCredentials;
 import dev.portolan.dns.tls.ReloadingTlsConfig;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -31,6 +33,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -50,7 +53,18 @@ final class HttpListener implements DnsListener {
     private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long UNLIMITED = 0xffff_ffffL;
 
+    private static final int HTTP2_CONNECTION_BYTES = 48 << 10;
+
+    /** Includes the pipelined requests that one read can bring. */
+    private static final int HTTP1_CONNECTION_BYTES = 256 << 10;
+
+    /** An HTTP/2 stream with its body, without headers. */
+    private static final int STREAM_BYTES = (3 << 10) + HttpQueryResponder.MAX_QUERY_BYTES;
+
+    private static final int HEADER_BYTES = 96;
+
     private final Vertx vertx;
+    private final ClientMemory memory;
 
     /** One server per event loop, all on the same port. */
     private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
@@ -66,9 +80,11 @@ final class HttpListener implements DnsListener {
     private HttpListener(
             InetSocketAddress bindAddress,
             ListenerOptions listenerOptions,
+            ClientMemory memory,
             Function<ListenerOptions, HttpLimits> limitsSelector,
             Function<Vertx, Handler<HttpServerRequest>> handlerFactory)
             throws IOException {
+        this.memory = memory;
         this.limitsSelector = limitsSelector;
         this.limits = limitsSelector.apply(listenerOptions);
         this.readTimeout = listenerOptions.readTimeout();
@@ -85,6 +101,10 @@ final class HttpListener implements DnsListener {
         Handler<HttpServerRequest> delegate = handlerFactory.apply(vertx);
         Handler<HttpServerRequest> requestHandler =
                 request -> {
+                    if (request.version() == HttpVersion.HTTP_2 && !tryAdmitStream(request)) {
+                        request.response().reset(Http2Error.REFUSED_STREAM.code());
+                        return;
+                    }
                     connections.trackRequest(request);
                     answerWhenWritable(request, delegate);
                 };
@@ -101,6 +121,23 @@ final class HttpListener implements DnsListener {
         vertx.setPeriodic(
                 ReloadingTlsConfig.RELOAD_INTERVAL.toMillis(),
                 timer -> vertx.executeBlocking(() -> reloadCertificate(), false));
+    }
+
+    /** A stream holds memory until its client has read the response. */
+    private boolean tryAdmitStream(HttpServerRequest request) {
+        long bytes = STREAM_BYTES + 2L * request.uri().length();
+        for (Map.Entry<String, String> header : request.headers()) {
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        Optional<ClientMemory.Reservation> stream = tryReserve(request.connection(), bytes);
+        stream.ifPresent(held -> request.response().closeHandler(_ -> held.close()));
+        return stream.isPresent();
+    }
+
+    private Optional<ClientMemory.Reservation> tryReserve(HttpConnection connection, long bytes) {
+        return Optional.ofNullable(connection.remoteAddress())
+                .flatMap(client ->
+                        memory.tryReserve(HttpQueryResponder.address(client).getAddress(), bytes));
     }
 
     /**
@@ -158,10 +195,12 @@ final class HttpListener implements DnsListener {
     static HttpListener open(
             InetSocketAddress bindAddress,
             ListenerOptions listenerOptions,
+            ClientMemory memory,
             Function<ListenerOptions, HttpLimits> limitsSelector,
             Function<Vertx, Handler<HttpServerRequest>> handlerFactory)
             throws IOException {
-        return new HttpListener(bindAddress, listenerOptions, limitsSelector, handlerFactory);
+        return new HttpListener(
+                bindAddress, listenerOptions, memory, limitsSelector, handlerFactory);
     }
 
     @Override
@@ -223,13 +262,20 @@ final class HttpListener implements DnsListener {
 
     private void onConnect(HttpConnection connection) {
         HttpLimits current = limits;
-        boolean accepted = connections.tryAdd(connection, current.maxConnections());
-        connection.closeHandler(closed -> connections.remove(connection));
+        boolean isHttp2 = connection.protocolVersion() == HttpVersion.HTTP_2;
+        Optional<ClientMemory.Reservation> held =
+                tryReserve(connection, isHttp2 ? HTTP2_CONNECTION_BYTES : HTTP1_CONNECTION_BYTES);
+        boolean accepted =
+                held.isPresent() && connections.tryAdd(connection, current.maxConnections());
+        connection.closeHandler(_ -> {
+            connections.remove(connection);
+            held.ifPresent(ClientMemory.Reservation::close);
+        });
         connection.exceptionHandler(
                 e -> log.debug("event=dns-http-closed detail={}", e.toString()));
         if (!accepted) {
             connection.close();
-        } else if (connection.protocolVersion() == HttpVersion.HTTP_2) {
+        } else if (isHttp2) {
             connection.updateSettings(http2Settings(current));
         }
     }

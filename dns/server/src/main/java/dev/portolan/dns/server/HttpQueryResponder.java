@@ -1,5 +1,6 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.QueryDecoder;
@@ -20,10 +21,8 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -39,13 +38,6 @@ final class HttpQueryResponder {
      */
     static final int MAX_QUERY_BYTES = 4096;
 
-    /**
-     * The limit on the response bytes that are queued for one connection because its client does
-     * not read them.
-     */
-    private static final int MAX_UNSENT_BYTES = 1 << 20;
-
-    private final Map<HttpConnection, Integer> unsentBytes = new ConcurrentHashMap<>();
     private final QueryResponder responder;
     private final EncoderPool encoders;
 
@@ -80,18 +72,29 @@ final class HttpQueryResponder {
             return Future.succeededFuture(new Result.InvalidQuery());
         }
         QueryResponder.RoutedQuery routed = maybeRouted.get();
-        if (!routed.mayBlock()) {
-            try {
-                return Future.succeededFuture(answer(routed, query.length, receivedNanos));
-            } catch (WouldBlockSignal e) {
-                return answerAsync(routed, query.length, receivedNanos);
-            }
+        // A query that may not wait is still answered if its name is local.
+        boolean mayBlock = routed.mayBlock();
+        Optional<Future<Result>> waiting =
+                mayBlock ? tryAnswerAsync(routed, query.length, receivedNanos) : Optional.empty();
+        try {
+            return waiting.orElseGet(
+                    () -> Future.succeededFuture(answer(routed, query.length, receivedNanos)));
+        } catch (WouldBlockSignal e) {
+            waiting =
+                    mayBlock
+                            ? Optional.empty()
+                            : tryAnswerAsync(routed, query.length, receivedNanos);
+            return waiting.orElseGet(() ->
+                    Future.succeededFuture(
+                            answer(
+                                    routed.refused(QueryResponder.OVERLOADED),
+                                    query.length,
+                                    receivedNanos)));
         }
-        return answerAsync(routed, query.length, receivedNanos);
     }
 
     /**
-     * Writes a reply, unless the connection has too many unread ones. Must run on the connection's
+     * Writes a reply, unless the client has too many unread ones. Must run on the connection's
      * event loop.
      *
      * @param write sends the response; its future completes when the write succeeds or fails
@@ -99,37 +102,34 @@ final class HttpQueryResponder {
      */
     boolean trySend(
             HttpConnection connection, Result.Message message, Supplier<Future<Void>> write) {
-        if (unsentBytes.getOrDefault(connection, 0) > MAX_UNSENT_BYTES) {
-            return false;
-        }
-        int bytes = message.bytes().length();
-        Future<Void> sent = write.get();
-        unsentBytes.merge(connection, bytes, Integer::sum);
-        sent.onComplete(_ ->
-                unsentBytes.computeIfPresent(
-                        connection, (_, total) -> total == bytes ? null : total - bytes));
-        return true;
+        // The reply exists once as a buffer, and once in the connection's queue.
+        Optional<ClientMemory.Reservation> memory =
+                responder
+                        .connectionMemory()
+                        .tryReserve(
+                                address(connection.remoteAddress()).getAddress(),
+                                2L * message.bytes().length());
+        memory.ifPresent(held -> write.get().onComplete(_ -> held.close()));
+        return memory.isPresent();
     }
 
-    private Future<Result> answerAsync(
+    private Optional<Future<Result>> tryAnswerAsync(
             QueryResponder.RoutedQuery routed, int requestBytes, long receivedNanos) {
         Context context = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
         // The HTTP/2 stream limit does not bound blocking queries: a client can reset a stream and
         // open another while the query still waits.
-        if (!responder.tryBeginWait(routed.connectionInfo().client())) {
-            return Future.succeededFuture(
-                    answer(routed.refused(QueryResponder.OVERLOADED), requestBytes, receivedNanos));
-        }
-        Promise<Result> promise = Promise.promise();
-        Thread.startVirtualThread(() -> {
-            try {
-                Result result = answer(routed, requestBytes, receivedNanos);
-                context.runOnContext(loop -> promise.complete(result));
-            } finally {
-                responder.endWait(routed.connectionInfo().client());
-            }
-        });
-        return promise.future();
+        return responder
+                .tryBeginWait(routed)
+                .map(memory -> {
+                    Promise<Result> promise = Promise.promise();
+                    Thread.startVirtualThread(() -> {
+                        try (memory) {
+                            Result result = answer(routed, requestBytes, receivedNanos);
+                            context.runOnContext(loop -> promise.complete(result));
+                        }
+                    });
+                    return promise.future();
+                });
     }
 
     private Result answer(QueryResponder.RoutedQuery routed, int requestBytes, long receivedNanos) {
@@ -151,7 +151,7 @@ final class HttpQueryResponder {
         }
     }
 
-    private static InetSocketAddress address(SocketAddress address) {
+    static InetSocketAddress address(SocketAddress address) {
         return new InetSocketAddress(InetAddress.ofLiteral(address.hostAddress()), address.port());
     }
 }

@@ -120,7 +120,7 @@ final class ListenerSet implements AutoCloseable {
                 address.host().isEmpty()
                         ? new InetSocketAddress(address.port())
                         : new InetSocketAddress(address.host(), address.port());
-        var responder = new QueryResponder(router);
+        var responder = new QueryResponder(router, services);
         try {
             return new OpenListener(responder, listen(address, bindAddress, responder, options));
         } catch (IOException e) {
@@ -157,6 +157,7 @@ final class ListenerSet implements AutoCloseable {
                     HttpListener.open(
                             bindAddress,
                             options,
+                            services.connectionMemory(),
                             ListenerOptions::https,
                             vertx ->
                                     new DnsOverHttpsHandler(
@@ -167,6 +168,7 @@ final class ListenerSet implements AutoCloseable {
                     HttpListener.open(
                             bindAddress,
                             options,
+                            services.connectionMemory(),
                             ListenerOptions::grpc,
                             vertx -> new DnsOverGrpcHandler(httpResponder, vertx));
         };

@@ -1,7 +1,9 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.EdnsOption;
@@ -29,37 +31,30 @@ final class QueryResponder {
     private static final Reply REFUSED =
             Reply.failure(ResponseCode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, "", "");
 
-    /**
-     * The maximum number of concurrent blocking queries, over all TCP, TLS, HTTPS or gRPC
-     * connections of the listener.
-     */
-    static final int MAX_WAITING = 2048;
-
     /** The maximum number of concurrent zone transfers. Each holds a list of all its records. */
     static final int MAX_TRANSFERS = 32;
 
-    /** The reply to a query beyond one of these limits. */
+    /** The reply to a query that may not wait, and to a transfer beyond the limit. */
     static final Reply OVERLOADED =
             Reply.failure(ResponseCode.REFUSED, "", "too many queries in flight");
 
-    private final BlockingQueryLimiter waiting = new BlockingQueryLimiter(MAX_WAITING);
+    private final PluginServices services;
     private final Semaphore transfers = new Semaphore(MAX_TRANSFERS);
     private volatile ZoneRouter router;
 
-    QueryResponder(ZoneRouter router) {
+    QueryResponder(ZoneRouter router, PluginServices services) {
+        this.services = services;
         this.router = router;
     }
 
-    /**
-     * Acquires one of {@link #MAX_WAITING} permits. If it returns true, the caller must call {@link
-     * #endWait}.
-     */
-    boolean tryBeginWait(InetSocketAddress client) {
-        return waiting.tryAcquire(client.getAddress());
+    /** Reserves the memory for a query to wait on a virtual thread. */
+    Optional<ClientMemory.Reservation> tryBeginWait(RoutedQuery routed) {
+        return services.queryMemory()
+                .tryReserve(routed.connectionInfo().client().getAddress(), routed.query());
     }
 
-    void endWait(InetSocketAddress client) {
-        waiting.release(client.getAddress());
+    ClientMemory connectionMemory() {
+        return services.connectionMemory();
     }
 
     void setRouter(ZoneRouter newRouter) {

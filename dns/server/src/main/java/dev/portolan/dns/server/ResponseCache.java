@@ -34,7 +34,7 @@ final class ResponseCache {
     private static final int MAX_RESPONSE_BYTES = 512;
 
     /** The cache starts again empty when its entries take this much of the heap. */
-    private static final long MAX_RETAINED_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final long MAX_RETAINED_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final int HEADER_BYTES = 12;
     private static final int ID_BYTES = 2;

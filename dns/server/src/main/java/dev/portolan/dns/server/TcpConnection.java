@@ -1,5 +1,6 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.socket.NonBlockingStream;
 import dev.portolan.dns.wire.ReplyEncoder;
@@ -23,7 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * TcpQueryDispatcher}) and are answered out of order.
  *
  * <p>Reading pauses while the client does not read its responses ({@link TcpResponseWriter}) or has
- * too many queries in flight. Confined to the event loop.
+ * too many queries in flight. A connection whose client exceeds its {@link ClientMemory} is closed.
+ * Confined to the event loop.
  */
 final class TcpConnection {
     /** The maximum number of blocking queries in flight. At the limit, reading pauses. */
@@ -72,6 +74,7 @@ final class TcpConnection {
     private final TcpQueryDispatcher dispatcher;
     private final TcpResponseWriter writer;
     private final SelectionKey key;
+    private final ClientMemory.Reservation memory;
 
     /** Input that is not yet processed: a partial query, or queries held back by backpressure. */
     private ByteBuffer pendingInput = EMPTY;
@@ -106,6 +109,11 @@ final class TcpConnection {
         this.dispatcher = new TcpQueryDispatcher(this, client, local, options, shared, loop);
         this.writer = new TcpResponseWriter(stream);
         this.key = loop.register(channel, SelectionKey.OP_READ, this::processIo);
+        this.memory =
+                shared.responder()
+                        .connectionMemory()
+                        .tryReserve(client.getAddress(), stream.retainedBytes())
+                        .orElseThrow(() -> new IOException(client + " holds too much memory"));
     }
 
     /**
@@ -145,6 +153,9 @@ final class TcpConnection {
             if (isDraining && dispatcher.inFlight() == 0 && writer.flush()) {
                 close();
             } else if (channel.isOpen()) {
+                if (!memory.tryResize(stream.retainedBytes() + pendingInput.capacity())) {
+                    throw new IOException("it holds too much memory");
+                }
                 updateInterestOps();
             }
         } catch (IOException e) {
@@ -295,6 +306,8 @@ final class TcpConnection {
             log.debug("event=dns-tcp-close-failed client={} detail={}", client, e.toString());
         }
         writer.abort();
+        pendingInput = EMPTY;
+        memory.close();
         shared.openConnections().decrementAndGet();
         loop.remove(this);
     }

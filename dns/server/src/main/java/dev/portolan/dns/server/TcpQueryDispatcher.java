@@ -1,5 +1,6 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.WouldBlockSignal;
@@ -79,19 +80,15 @@ final class TcpQueryDispatcher {
             return errorLength != 0;
         }
         QueryResponder.RoutedQuery routed = withKeepalive(withCookie(maybeRouted.get()));
-        if (routed.mayBlock() || routed.isTransfer()) {
-            answerAsync(routed, length, receivedNanos);
-            return true;
-        }
-        try {
-            putFramed(
-                    buffers.output,
-                    buffers.encoder,
-                    reply(routed, length, receivedNanos, buffers.encoder));
-        } catch (WouldBlockSignal e) {
-            answerAsync(routed, length, receivedNanos);
-        }
-        return true;
+        // A query that may not wait is still answered if its name is local.
+        boolean mayBlock = routed.mayBlock() || routed.isTransfer();
+        boolean isAnswered =
+                (mayBlock && tryAnswerAsync(routed, length, receivedNanos))
+                        || (!routed.isTransfer() && tryAnswerAtOnce(routed, length, receivedNanos))
+                        || (!mayBlock && tryAnswerAsync(routed, length, receivedNanos));
+        return isAnswered
+                || tryAnswerAtOnce(
+                        routed.refused(QueryResponder.OVERLOADED), length, receivedNanos);
     }
 
     /** Adds a server cookie, which the client can use in later UDP queries. */
@@ -111,12 +108,23 @@ final class TcpQueryDispatcher {
         return routed.with(EdnsOption.tcpKeepalive(shared.idleTimeout(options)));
     }
 
-    private int reply(
-            QueryResponder.RoutedQuery routed,
-            int length,
-            long receivedNanos,
-            ReplyEncoder encoder) {
-        return shared.responder().answer(routed, length, receivedNanos, DnsTransport.TCP, encoder);
+    private boolean tryAnswerAtOnce(
+            QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
+        try {
+            putFramed(
+                    buffers.output,
+                    buffers.encoder,
+                    shared.responder()
+                            .answer(
+                                    routed,
+                                    length,
+                                    receivedNanos,
+                                    DnsTransport.TCP,
+                                    buffers.encoder));
+            return true;
+        } catch (WouldBlockSignal e) {
+            return false;
+        }
     }
 
     private static void putFramed(ByteBuffer output, ReplyEncoder encoder, int length) {
@@ -125,27 +133,18 @@ final class TcpQueryDispatcher {
         }
     }
 
-    private void answerAsync(QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
-        QueryResponder responder = shared.responder();
-        if (!responder.tryBeginWait(client)) {
-            putFramed(
-                    buffers.output,
-                    buffers.encoder,
-                    reply(
-                            routed.refused(QueryResponder.OVERLOADED),
-                            length,
-                            receivedNanos,
-                            buffers.encoder));
-            return;
+    private boolean tryAnswerAsync(
+            QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
+        Optional<ClientMemory.Reservation> memory = shared.responder().tryBeginWait(routed);
+        if (memory.isEmpty()) {
+            return false;
         }
         inFlight++;
         Thread.startVirtualThread(() -> {
-            try {
+            try (var _ = memory.get()) {
                 if (routed.isTransfer()) {
                     transfer(routed, length, receivedNanos);
                 } else {
-                    // The permit is held until the response is flushed, which also bounds unsent
-                    // responses.
                     sendAndWait(serveBlocking(routed, length, receivedNanos));
                 }
             } catch (IOException e) {
@@ -153,10 +152,10 @@ final class TcpQueryDispatcher {
                 log.debug("event=dns-tcp-unsent client={} detail={}", client, e.toString());
                 loop.execute(connection::close);
             } finally {
-                responder.endWait(client);
                 loop.execute(this::onQueryCompleted);
             }
         });
+        return true;
     }
 
     private void transfer(QueryResponder.RoutedQuery routed, int length, long receivedNanos)
@@ -208,9 +207,15 @@ final class TcpQueryDispatcher {
 
     /** Submits a message to the event loop and blocks until it is flushed. */
     private void sendAndWait(ByteBuffer message) throws IOException {
+        ClientMemory.Reservation memory =
+                shared.responder()
+                        .connectionMemory()
+                        .tryReserve(client.getAddress(), message.remaining())
+                        .orElseThrow(
+                                () -> new IOException("the client has too many unread replies"));
         CompletableFuture<Boolean> flushed = new CompletableFuture<>();
         loop.execute(() -> connection.send(message, flushed));
-        try {
+        try (memory) {
             // The loop enforces the write timeout. This one is a fallback in case the loop has
             // stopped.
             if (!flushed.get(options.writeTimeout().toMillis() * 2, TimeUnit.MILLISECONDS)) {

@@ -1,5 +1,6 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.socket.UdpSocket;
@@ -17,14 +18,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A listener on one UDP socket. A platform thread reads batches and answers the non-blocking
- * queries. Queries that may block run on virtual threads; beyond {@link #MAX_WAITING} they are
- * dropped, as if the socket buffer were full.
+ * queries. Queries that may block run on virtual threads; beyond their {@link ClientMemory} they
+ * are dropped, as if the socket buffer were full.
  */
 final class UdpListener implements AutoCloseable {
-    static final int MAX_WAITING = 4096;
 
     private static final Logger log = LoggerFactory.getLogger(UdpListener.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -33,7 +36,7 @@ final class UdpListener implements AutoCloseable {
     private final UdpSocket socket;
     private final QueryResponder responder;
     private final Thread thread;
-    private final BlockingQueryLimiter waiting = new BlockingQueryLimiter(MAX_WAITING);
+    private final ExecutorService waiting = Executors.newVirtualThreadPerTaskExecutor();
     private final EncoderPool encoders;
     private final Optional<UdpGuard> guard;
 
@@ -86,7 +89,9 @@ final class UdpListener implements AutoCloseable {
                 wake();
                 thread.join(WAKE_INTERVAL);
             }
-            if (!waiting.drain(deadlineNanos - System.nanoTime())) {
+            waiting.shutdown();
+            if (!waiting.awaitTermination(
+                    deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 log.info("event=dns-udp-unanswered address={}", address());
             }
         } catch (IOException e) {
@@ -191,8 +196,9 @@ final class UdpListener implements AutoCloseable {
             var verdict = guard.get().checkUdp(routed.query(), client.getAddress(), receivedNanos);
             routed = routed.withVerdict(verdict);
         }
-        if (routed.mayBlock()) {
-            answerAsync(routed, index, receivedNanos, client);
+        // A query that may not wait is still answered if its name is local.
+        boolean mayBlock = routed.mayBlock();
+        if (mayBlock && tryAnswerAsync(routed, index, receivedNanos, client)) {
             return 0;
         }
         try {
@@ -207,23 +213,27 @@ final class UdpListener implements AutoCloseable {
             cache.put(routed, before, reply, packet, length, encoder.buffer(), bytes);
             return bytes;
         } catch (WouldBlockSignal e) {
-            answerAsync(routed, index, receivedNanos, client);
+            if (!mayBlock) {
+                var _ = tryAnswerAsync(routed, index, receivedNanos, client);
+            }
             return 0;
         }
     }
 
-    private void answerAsync(
+    private boolean tryAnswerAsync(
             QueryResponder.RoutedQuery routed,
             int index,
             long receivedNanos,
             InetSocketAddress client) {
-        if (!waiting.tryAcquire(client.getAddress())) {
-            return;
+        Optional<ClientMemory.Reservation> memory =
+                waiting.isShutdown() ? Optional.empty() : responder.tryBeginWait(routed);
+        if (memory.isEmpty()) {
+            return false;
         }
         int length = lengths[index];
         InetAddress localAddress = socket.localAddress(index);
-        Thread.startVirtualThread(() -> {
-            try {
+        waiting.execute(() -> {
+            try (var _ = memory.get()) {
                 // An encoder holds 64 KiB, so it is borrowed only after the plugins have finished
                 // blocking.
                 Reply reply = responder.serve(routed);
@@ -247,9 +257,8 @@ final class UdpListener implements AutoCloseable {
                 if (!closed) {
                     log.debug("event=dns-udp-unsent client={} detail={}", client, e.toString());
                 }
-            } finally {
-                waiting.release(client.getAddress());
             }
         });
+        return true;
     }
 }

@@ -20,6 +20,9 @@ public interface NonBlockingStream {
     /** Writes the queued bytes. Returns false if some remain because the socket is full. */
     boolean flush() throws IOException;
 
+    /** Returns the approximate memory of the stream, with the bytes that it has queued. */
+    long retainedBytes();
+
     /**
      * Sends {@code close_notify} on a TLS stream and releases resources. Does not close the
      * channel.

@@ -11,6 +11,9 @@ import java.util.Queue;
  * socket does not accept.
  */
 public final class PlaintextStream implements NonBlockingStream {
+    /** The channel, and the objects that serve it. */
+    private static final int FIXED_BYTES = 2 << 10;
+
     private final SocketChannel channel;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
 
@@ -43,6 +46,15 @@ public final class PlaintextStream implements NonBlockingStream {
             unsent.remove();
         }
         return true;
+    }
+
+    @Override
+    public long retainedBytes() {
+        long bytes = FIXED_BYTES;
+        for (ByteBuffer queued : unsent) {
+            bytes += queued.capacity();
+        }
+        return bytes;
     }
 
     @Override

@@ -17,6 +17,9 @@ import javax.net.ssl.SSLException;
 public final class TlsStream implements NonBlockingStream {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
+    /** The engine with its buffers, which BoringSSL has outside the heap. */
+    private static final int ENGINE_BYTES = 32 << 10;
+
     private final NonBlockingStream transport;
     private final SSLEngine engine;
     private final Buffers buffers;
@@ -137,6 +140,11 @@ public final class TlsStream implements NonBlockingStream {
     @Override
     public boolean flush() throws IOException {
         return transport.flush();
+    }
+
+    @Override
+    public long retainedBytes() {
+        return ENGINE_BYTES + partialRecord.capacity() + transport.retainedBytes();
     }
 
     @Override

@@ -47,6 +47,11 @@ public final class EdnsOption {
         return new EdnsOption(TCP_KEEPALIVE, new byte[] {(byte) (tenths >> 8), (byte) tenths});
     }
 
+    /** Returns the size of the data in bytes. */
+    public int length() {
+        return data.length;
+    }
+
     public int code() {
         return code;
     }

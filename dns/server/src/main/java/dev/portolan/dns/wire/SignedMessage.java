@@ -10,6 +10,10 @@ public final class SignedMessage {
         this.bytes = bytes;
     }
 
+    public int length() {
+        return bytes.length;
+    }
+
     /** Returns a copy of the message. */
     public byte[] toWire() {
         return bytes.clone();

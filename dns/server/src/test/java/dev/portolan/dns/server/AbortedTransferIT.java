@@ -106,8 +106,8 @@ class AbortedTransferIT {
                                                         ZONE,
                                                         List.of(
                                                                 new ZoneRouter.Candidate(
-                                                                        chain,
-                                                                        Optional.empty()))))),
+                                                                        chain, Optional.empty())))),
+                                        StalledPlugin.newServices()),
                                 new EncoderPool(),
                                 Optional.empty()),
                         ListenerOptions.DEFAULT.withIdleTimeout(Duration.ofMillis(200)));

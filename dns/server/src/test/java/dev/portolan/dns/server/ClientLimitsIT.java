@@ -92,7 +92,8 @@ class ClientLimitsIT {
                                                             List.of(plugin),
                                                             List.of(),
                                                             ServerBlockOptions.DEFAULT),
-                                                    Optional.empty())))));
+                                                    Optional.empty())))),
+                    StalledPlugin.newServices());
 
     @Test
     void pipelinedHttpRequestsWaitUntilRepliesAreRead() throws Exception {
@@ -118,7 +119,7 @@ class ClientLimitsIT {
                                     .setInitialSettings(
                                             new Http2Settings().setInitialWindowSize(1)));
             List<Integer> codes = new ArrayList<>();
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < 30 && !codes.contains(429); i++) {
                 codes.add(
                         client.request(
                                         HttpMethod.GET,
@@ -143,12 +144,40 @@ class ClientLimitsIT {
     }
 
     @Test
-    void httpQueriesShareTheLimitOnWaitingQueries() throws Exception {
-        QueryResponder responder = new StalledPlugin().responder();
-        for (int i = 0; i < QueryResponder.MAX_WAITING; i++) {
-            assertThat(responder.tryBeginWait(new InetSocketAddress("192.0.2." + i % 64, 53)))
-                    .isTrue();
+    void http2StreamsGiveTheirMemoryBack() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try (HttpListener listener = https(new StalledPlugin().responder())) {
+            HttpClientAgent client =
+                    vertx.createHttpClient(
+                            new HttpClientOptions()
+                                    .setProtocolVersion(HttpVersion.HTTP_2)
+                                    .setHttp2ClearTextUpgrade(false));
+            for (int i = 0; i < 400; i++) {
+                assertThat(
+                                client.request(
+                                                HttpMethod.GET,
+                                                listener.address().getPort(),
+                                                "127.0.0.1",
+                                                path("a.quick."))
+                                        .compose(request -> request.send())
+                                        .await()
+                                        .statusCode())
+                        .isEqualTo(200);
+            }
+        } finally {
+            vertx.close().await();
         }
+    }
+
+    @Test
+    void httpQueriesShareTheLimitOnWaitingQueries() throws Exception {
+        var slow = new StalledPlugin();
+        QueryResponder responder = slow.responder();
+        assertThat(
+                        slow.services
+                                .queryMemory()
+                                .tryReserve(InetAddress.ofLiteral("192.0.2.1"), 4 << 20))
+                .isPresent();
         try (HttpListener listener = https(responder);
                 InputStream reply =
                         URI.create(
@@ -251,6 +280,7 @@ class ClientLimitsIT {
         return HttpListener.open(
                 LOOPBACK,
                 ListenerOptions.DEFAULT.withReadTimeout(Duration.ofMinutes(1)),
+                responder.connectionMemory(),
                 ListenerOptions::https,
                 _ ->
                         new DnsOverHttpsHandler(

@@ -47,6 +47,7 @@ class HttpListenerIT {
                 HttpListener.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         ONE_CONNECTION,
+                        slow.services.connectionMemory(),
                         ListenerOptions::https,
                         vertx ->
                                 new DnsOverHttpsHandler(

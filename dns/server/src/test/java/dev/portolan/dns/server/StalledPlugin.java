@@ -1,21 +1,35 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
 /** A test plugin that blocks until it is released, like a forwarder with a slow upstream. */
 final class StalledPlugin implements Plugin {
+    /** The small queries of one address that may wait. */
+    static final int MAX_WAITING = 204;
+
+    private static final long HEAP_BYTES = 32 << 20;
+
+    final PluginServices services = newServices();
+
     private final CountDownLatch released = new CountDownLatch(1);
     private final Semaphore arrived = new Semaphore(0);
 
@@ -27,7 +41,17 @@ final class StalledPlugin implements Plugin {
         Map<DomainName, List<ZoneRouter.Candidate>> blocks = new HashMap<>();
         blocks.put(DomainName.parse("slow."), candidates(this));
         blocks.put(DomainName.parse("quick."), candidates(new QuickPlugin()));
-        return new QueryResponder(new ZoneRouter("dns://:0", blocks));
+        return new QueryResponder(new ZoneRouter("dns://:0", blocks), services);
+    }
+
+    static PluginServices newServices() {
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        return new PluginServices(
+                registry,
+                () -> Instant.EPOCH,
+                new SplittableRandom(1),
+                ClientMemory.forQueries(HEAP_BYTES, registry),
+                ClientMemory.forConnections(HEAP_BYTES, registry));
     }
 
     /**

@@ -207,15 +207,15 @@ class TcpListenerIT {
     void allConnectionsShareOneLimitOnWaitingQueries() throws Exception {
         List<DnsTcpClient> flood = new ArrayList<>();
         try {
-            int permits = BlockingQueryLimiter.maxPerClient(QueryResponder.MAX_WAITING);
-            for (int i = 0; i < permits / TcpConnection.MAX_WAITING; i++) {
+            for (int i = 0; i < 2; i++) {
                 flood.add(DnsTcpClient.connect(listener.address().getPort()));
                 flood.getLast()
                         .send(
-                                Collections.nCopies(TcpConnection.MAX_WAITING, query(1, "a.slow."))
+                                Collections.nCopies(
+                                                StalledPlugin.MAX_WAITING / 2, query(1, "a.slow."))
                                         .toArray(Message[]::new));
             }
-            slow.awaitQueries(permits);
+            slow.awaitQueries(StalledPlugin.MAX_WAITING);
         } finally {
             for (DnsTcpClient flooder : flood) {
                 flooder.close();

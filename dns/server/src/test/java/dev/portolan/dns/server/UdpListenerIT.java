@@ -74,14 +74,14 @@ class UdpListenerIT {
             client.connect(listener.address());
             byte[] blocking = query(1, "a.slow.").toWire();
             byte[] quick = query(2, "a.quick.").toWire();
-            for (int sent = 1; sent <= UdpListener.MAX_WAITING + 64; sent++) {
+            for (int sent = 1; sent <= StalledPlugin.MAX_WAITING + 64; sent++) {
                 client.send(new DatagramPacket(blocking, blocking.length));
                 if (sent % 64 == 0) {
                     client.send(new DatagramPacket(quick, quick.length));
                     assertThat(receive(client).getHeader().getID()).isEqualTo(2);
                 }
             }
-            slow.awaitQueries(BlockingQueryLimiter.maxPerClient(UdpListener.MAX_WAITING));
+            slow.awaitQueries(StalledPlugin.MAX_WAITING);
             slow.release();
         }
         assertThat(slow.unawaitedQueries()).isZero();

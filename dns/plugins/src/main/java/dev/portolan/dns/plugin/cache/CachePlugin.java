@@ -1,7 +1,9 @@
 package dev.portolan.dns.plugin.cache;
 
 import dev.portolan.dns.plugin.CacheHitCounter;
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -23,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -35,8 +36,6 @@ import java.util.function.Function;
  * are never cached.
  */
 final class CachePlugin implements Plugin, CacheHitCounter {
-    /** The limit on concurrent background refreshes. Further refreshes are skipped. */
-    static final int MAX_BACKGROUND_REFRESHES = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CachePlugin.class);
 
@@ -55,17 +54,18 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     private final CachedResponseStore store;
     private final Map<String, CacheMetrics> metricsByServer = new ConcurrentHashMap<>();
     private final Function<String, CacheMetrics> metricsFactory = this::registerMetrics;
-    private final Semaphore refreshPermits = new Semaphore(MAX_BACKGROUND_REFRESHES);
+    private final ClientMemory memory;
 
     /**
      * Creates the plugin with an empty cache.
      *
      * @param view the view name of the server block, used as a metric label
      */
-    CachePlugin(CacheSettings settings, InstantSource clock, MeterRegistry registry, String view) {
+    CachePlugin(CacheSettings settings, PluginServices services, String view) {
         this.settings = settings;
-        this.clock = clock;
-        this.registry = registry;
+        this.clock = services.clock();
+        this.registry = services.registry();
+        this.memory = services.queryMemory();
         this.view = view;
         this.store = new CachedResponseStore(settings);
     }
@@ -238,13 +238,15 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     /**
-     * Runs {@link #refresh} on a virtual thread, unless too many refreshes are in flight.
+     * Runs {@link #refresh} on a virtual thread, unless the client has too many queries in flight.
      *
      * @param whenDone receives the result, or empty if the refresh was skipped or failed
      */
     private void refreshInBackground(
             CacheLookup lookup, ResponseCacheEntry entry, Consumer<Optional<Reply>> whenDone) {
-        if (!refreshPermits.tryAcquire()) {
+        Optional<ClientMemory.Reservation> held =
+                memory.tryReserve(lookup.request().client().getAddress(), lookup.request().query());
+        if (held.isEmpty()) {
             entry.endRefresh(Long.MIN_VALUE);
             whenDone.accept(Optional.empty());
             return;
@@ -259,7 +261,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
                 log.warn(
                         "event=dns-cache-refresh-failed name={}", backgroundLookup.key().name(), e);
             } finally {
-                refreshPermits.release();
+                held.get().close();
                 whenDone.accept(fresh);
             }
         });

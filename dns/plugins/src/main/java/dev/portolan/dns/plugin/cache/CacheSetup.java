@@ -46,8 +46,7 @@ public final class CacheSetup implements PluginSetup {
         var plugin =
                 new CachePlugin(
                         options.settings(input.zonesOrBlock(zones)),
-                        input.services().clock(),
-                        input.services().registry(),
+                        input.services(),
                         input.context().viewName());
         return Optional.of(plugin);
     }

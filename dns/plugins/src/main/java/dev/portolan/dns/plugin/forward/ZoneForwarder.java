@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.forward;
 
+import dev.portolan.dns.plugin.ClientMemory;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.PluginServices;
@@ -35,7 +36,12 @@ final class ZoneForwarder {
     private static final Reply NOT_TRIED =
             Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
 
+    /** The session and the buffers of one connection. */
+    private static final int TLS_BYTES = 64 << 10;
+
     private final ForwardSettings settings;
+    private final ClientMemory memory;
+    private final int tlsBytes;
     private final RandomGenerator random;
     private final List<ForwardUpstream> upstreams = new ArrayList<>();
     private final UpstreamOrder order;
@@ -55,6 +61,11 @@ final class ZoneForwarder {
             Supplier<Optional<UpstreamObserver>> observer) {
         this.settings = settings;
         this.observer = observer;
+        this.memory = services.queryMemory();
+        this.tlsBytes =
+                settings.upstreams().stream().anyMatch(upstream -> upstream.protocol().isSecure())
+                        ? TLS_BYTES
+                        : 0;
         this.random = services.random();
         this.order = new UpstreamOrder(settings.policy(), random);
         settings.upstreams()
@@ -86,7 +97,14 @@ final class ZoneForwarder {
                 rejected.increment();
                 return Reply.failure(ResponseCode.REFUSED, NAME, "over max_concurrent of " + limit);
             }
-            return forwardToHealthy(request);
+            Optional<ClientMemory.Reservation> tls =
+                    memory.tryReserve(request.client().getAddress(), tlsBytes);
+            if (tls.isEmpty()) {
+                return Reply.failure(ResponseCode.REFUSED, NAME, "too many queries in flight");
+            }
+            try (var _ = tls.get()) {
+                return forwardToHealthy(request);
+            }
         } finally {
             inFlight.decrementAndGet();
         }

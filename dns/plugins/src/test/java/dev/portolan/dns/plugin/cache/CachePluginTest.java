@@ -3,6 +3,7 @@ package dev.portolan.dns.plugin.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -11,19 +12,22 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.SplittableRandom;
 
 class CachePluginTest {
     private static final DomainName NAME = DomainName.parse("www.example.org.");
     private static final DomainName ZONE = DomainName.parse("example.org.");
 
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private Instant now = Instant.EPOCH;
     private int upstreamQueries;
     private Reply upstreamResponse = positive(60);
@@ -38,8 +42,7 @@ class CachePluginTest {
                             false,
                             CacheSettings.Prefetch.DISABLED,
                             CacheSettings.ServeStale.DISABLED),
-                    () -> now,
-                    registry,
+                    new PluginServices(registry, () -> now, new SplittableRandom(1)),
                     "");
     private final QueryHandler next =
             request -> {
