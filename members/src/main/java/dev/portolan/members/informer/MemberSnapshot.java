@@ -54,11 +54,6 @@ public record MemberSnapshot(
         return objects.keySet();
     }
 
-    /** Returns true if a type has been listed, or is known to be unwatchable. */
-    public boolean hasTried(ResourceType type) {
-        return objects.containsKey(type) || unwatchableTypes.containsKey(type);
-    }
-
     public MemberSnapshot withPods(Map<ResourceKey, PodGroup> groups) {
         return new MemberSnapshot(objects, groups, synced, unwatchableTypes);
     }

@@ -31,8 +31,6 @@ public final class MemberWatches implements AutoCloseable {
         /** Snapshots go on without the type, so one broken kind does not block the member. */
         OPTIONAL,
 
-        /** As {@link #OPTIONAL}, but snapshots do not wait for the first attempt either. */
-        UNAWAITED,
         /** Snapshots leave the type out; see {@link #complete}. */
         SEPARATE
     }
@@ -49,7 +47,6 @@ public final class MemberWatches implements AutoCloseable {
 
         boolean isSyncedOrSkippable() {
             return requirement == SyncRequirement.SEPARATE
-                    || requirement == SyncRequirement.UNAWAITED
                     || watch.isSynced()
                     || (!isRequired() && watch.hasFailed());
         }
@@ -168,13 +165,20 @@ public final class MemberWatches implements AutoCloseable {
         });
     }
 
+    /** Returns true if a later snapshot will wait for none but the given types. */
+    public boolean isSyncedExcept(Set<ResourceType> types) {
+        return !watches.isEmpty()
+                && watches.entrySet().stream()
+                        .allMatch(entry ->
+                                types.contains(entry.getKey())
+                                        || entry.getValue().isSyncedOrSkippable());
+    }
+
     /** Returns the synced caches, and records the reason for each type that cannot be listed. */
     public MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
         Map<ResourceType, WatchFailure> unwatchable = new HashMap<>();
-        boolean synced =
-                !watches.isEmpty()
-                        && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
+        boolean synced = isSyncedExcept(Set.of());
         for (ResourceType type : requestedTypes) {
             Entry entry = watches.get(type);
             if (entry == null) {

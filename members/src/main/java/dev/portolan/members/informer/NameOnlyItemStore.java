@@ -1,6 +1,5 @@
 package dev.portolan.members.informer;
 
-import dev.portolan.model.collection.WeakInterner;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -11,7 +10,6 @@ import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 
 /** A store for a fabric8 informer whose lookups return only an object's namespace and name. */
 public abstract class NameOnlyItemStore implements ItemStore<GenericKubernetesResource> {
-    private static final WeakInterner NAMESPACES = new WeakInterner();
 
     protected final ResourceType type;
 
@@ -33,9 +31,8 @@ public abstract class NameOnlyItemStore implements ItemStore<GenericKubernetesRe
     protected ResourceKey parseKey(String key) {
         int slash = key.indexOf('/');
         return new ResourceKey(
-                type,
-                NAMESPACES.intern(Namespace.of(key.substring(0, slash))),
-                key.substring(slash + 1));
+                        type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1))
+                .interned();
     }
 
     protected static GenericKubernetesResource nameOnlyObject(ResourceKey key) {

@@ -74,11 +74,19 @@ public record PodGroup(
     }
 
     public PodGroup {
-        key = key.interned();
+        key = shared(key);
         requireNonNull(traits, "traits");
         lastCreatedAt = SHARED.intern(requireNonNull(lastCreatedAt, "lastCreatedAt"));
         readySince = List.copyOf(Lists.transform(readySince, SHARED::intern));
         identities = identities.isEmpty() ? Map.of() : identities;
+    }
+
+    /** A member may report a key without its parts. */
+    static ResourceKey shared(ResourceKey key) {
+        checkArgument(
+                key != null && key.type() != null && key.namespace() != null,
+                "a key, its type or its namespace is missing");
+        return key.interned();
     }
 
     /**

@@ -88,7 +88,7 @@ public record PodRecord(
      */
     public record Spec(Optional<Owner> owner, String revision, List<ResourceKey> uses) {
         public Spec {
-            uses = List.copyOf(Lists.transform(uses, ResourceKey::interned));
+            uses = List.copyOf(Lists.transform(uses, PodGroup::shared));
         }
 
         public boolean isOwnedBy(String kind) {

@@ -69,7 +69,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     ResourceType.DEPLOYMENTS,
                     ResourceType.STATEFUL_SETS,
                     ResourceType.DAEMON_SETS,
-                    ResourceType.REPLICA_SETS,
                     ResourceType.JOBS,
                     ResourceType.STORAGE_CLASSES,
                     ResourceType.SERVICE_EXPORTS);
@@ -80,6 +79,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     ResourceType.SERVICE_ACCOUNTS,
                     ResourceType.CLUSTER_PROFILES,
                     ResourceType.SERVICE_IMPORTS);
+
+    /** The types whose lists grow with all pods of the member, and which no edit needs. */
+    private static final Set<ResourceType> POD_TYPES =
+            Set.of(ResourceType.PODS, ResourceType.REPLICA_SETS);
 
     /** The nodes from which the list of a member's pods takes seconds. */
     private static final int LARGE_MEMBER_NODES = 100;
@@ -361,7 +364,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
     public static boolean alwaysWatches(ResourceType type) {
         return UNFILTERED_TYPES.contains(type)
                 || LABEL_FILTERED_TYPES.contains(type)
-                || type.equals(ResourceType.PODS)
+                || POD_TYPES.contains(type)
                 || type.equals(ResourceType.VOLUME_CLAIMS)
                 || InventoryCollector.OPTIONAL_TYPES.contains(type)
                 || type.equals(ResourceType.CLUSTER_PROPERTIES)
@@ -404,27 +407,21 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         }
         var rules = new WorkloadRules(context.adoption(), context.desiredState().customKinds());
         watchPropagatedTypes(context, rules);
-        MemberSnapshot snapshot = watches.snapshot();
         Instant now = clock.instant();
         MemberView before = statusCache.view(connection.member());
 
-        // Edits wait for the other lists, which a long one of pods would slow. So a new leader
-        // starts that last. The summary of a member that has gone silent is not worth replacing.
-        boolean mayListPods =
-                (!isLarge || before.observed() || snapshot.synced())
-                        && !(before.isReady() && before.health().liveness() == ProbeLiveness.NONE);
-        if (mayListPods) {
-            // To find the propagated Pods, the API server reads all.
-            watch(ResourceType.PODS, federationSelector(), SyncRequirement.UNAWAITED);
-        }
-        SummarySource.Reading reading =
-                summaries.update(context.needsPodAddresses(), mayListPods, now);
-        statusCache.updateIfPresent(
-                connection.member(), view -> view.withSummary(reading.status()));
+        // Edits wait for the other lists, which the pods would slow. So a new leader reads them
+        // last.
+        Optional<SummarySource.Reading> reading =
+                !isLarge || before.observed() || before.preliminary().isPresent()
+                        ? Optional.of(readPods(context, before, now))
+                        : Optional.empty();
+        boolean isListed = watches.isSyncedExcept(POD_TYPES);
+        MemberSnapshot snapshot = watches.snapshot();
         Optional<MemberSummary> pods =
-                reading.summary().filter(_ -> snapshot.hasTried(ResourceType.PODS));
+                reading.flatMap(SummarySource.Reading::summary).filter(_ -> snapshot.synced());
         boolean lacksPods = pods.isEmpty();
-        if (!snapshot.synced() || (lacksPods && before.observed())) {
+        if (!isListed || (lacksPods && before.observed())) {
             return false;
         }
         MemberSummary counts = pods.orElse(MemberSummary.EMPTY);
@@ -458,7 +455,10 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         summary = counts;
         podsByWorkload = views.podsByWorkload();
         MemberView.Observation corrected =
-                lag.correct(observation, reading, key -> runsAlone(key, context.desiredState()));
+                lag.correct(
+                        observation,
+                        reading.orElseThrow(),
+                        key -> runsAlone(key, context.desiredState()));
         warnOfUnreadableRoutes(context, snapshot);
         String previousReason = statusCache.view(connection.member()).quarantineReason();
         statusCache.update(
@@ -474,6 +474,18 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
         return true;
+    }
+
+    private SummarySource.Reading readPods(Context context, MemberView view, Instant now) {
+        watch(ResourceType.REPLICA_SETS, Map.of(), SyncRequirement.REQUIRED);
+        watch(ResourceType.PODS, federationSelector(), SyncRequirement.OPTIONAL);
+        // The summary of a member that has gone silent is not worth replacing.
+        boolean isSilent = view.isReady() && view.health().liveness() == ProbeLiveness.NONE;
+        SummarySource.Reading reading =
+                summaries.update(context.needsPodAddresses(), !isSilent, now);
+        statusCache.updateIfPresent(
+                connection.member(), latest -> latest.withSummary(reading.status()));
+        return reading;
     }
 
     /** A Job or StatefulSet may have been deleted, and be created again in a moment. */

@@ -1,10 +1,11 @@
 package dev.portolan.propagation.observe;
 
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multiset;
-import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.informer.PodGroup;
@@ -45,13 +46,17 @@ final class PodIndex {
      */
     private record OwnerChain(ResourceKey rootOwner, List<ResourceKey> owners) {}
 
+    private record Resolved(OwnerChain chain, int groups) {}
+
     /** The top-level owners and the groups that a change may affect. */
     record Affected(Set<ResourceKey> rootOwners, Set<ResourceKey> pods) {}
 
     private MemberSnapshot snapshot = MemberSnapshot.EMPTY;
-    private final Map<Family, OwnerChain> chains = new HashMap<>();
-    private final SetMultimap<Family, ResourceKey> byFamily = HashMultimap.create();
-    private final SetMultimap<ResourceKey, Family> byOwner = HashMultimap.create();
+    private final Map<Family, Resolved> families = new HashMap<>();
+
+    /** Most owners have one family, and a list of one takes half the memory of a set. */
+    private final ListMultimap<ResourceKey, Family> byOwner =
+            MultimapBuilder.hashKeys().arrayListValues(1).build();
 
     private PersistentMap<ResourceKey, PersistentMap<ResourceKey, PodGroup>> byRootOwner =
             PersistentMap.empty();
@@ -63,8 +68,9 @@ final class PodIndex {
             for (Family family : byOwner.get(linkTo(key))) {
                 OwnerChain chain = resolve(next, family);
                 affected.rootOwners().add(chain.rootOwner());
-                if (!chain.equals(chains.get(family))) {
-                    affected.pods().addAll(byFamily.get(family));
+                OwnerChain before = chainOf(family);
+                if (!chain.equals(before)) {
+                    affected.pods().addAll(ownedBy(before.rootOwner()).keySet());
                 }
             }
             if (key.type().equals(ResourceType.PODS)) {
@@ -80,16 +86,7 @@ final class PodIndex {
     }
 
     private void add(PodGroup pod, Affected affected) {
-        Family.of(pod)
-                .ifPresent(family -> {
-                    if (!byFamily.containsKey(family)) {
-                        OwnerChain chain = resolve(snapshot, family);
-                        chains.put(family, chain);
-                        chain.owners().forEach(owner -> byOwner.put(owner, family));
-                    }
-                    byFamily.put(family, pod.key());
-                });
-
+        Family.of(pod).ifPresent(family -> count(family, 1));
         ResourceKey root = rootOwnerOf(pod);
         byRootOwner = byRootOwner.with(root, ownedBy(root).with(pod.key(), pod));
         affected.rootOwners().add(root);
@@ -104,15 +101,25 @@ final class PodIndex {
                         Optional.of(ownedBy(root).without(pod.key()))
                                 .filter(rest -> !rest.isEmpty()));
 
-        Family.of(pod)
-                .ifPresent(family -> {
-                    byFamily.remove(family, pod.key());
-                    if (!byFamily.containsKey(family)) {
-                        Objects.requireNonNull(chains.remove(family))
-                                .owners()
-                                .forEach(owner -> byOwner.remove(owner, family));
-                    }
-                });
+        Family.of(pod).ifPresent(family -> count(family, -1));
+    }
+
+    /** Resolves a family with its first group, and forgets it with its last. */
+    private void count(Family family, int change) {
+        Resolved before = families.get(family);
+        if (before == null) {
+            before = new Resolved(resolve(snapshot, family), 0);
+            before.chain().owners().forEach(owner -> byOwner.put(owner, family));
+        }
+        families.put(family, new Resolved(before.chain(), before.groups() + change));
+        if (before.groups() + change == 0) {
+            families.remove(family);
+            before.chain().owners().forEach(owner -> byOwner.remove(owner, family));
+        }
+    }
+
+    private OwnerChain chainOf(Family family) {
+        return Objects.requireNonNull(families.get(family)).chain();
     }
 
     /** Returns the top-level owner of a group; its key if there is no such group. */
@@ -121,11 +128,11 @@ final class PodIndex {
     }
 
     private ResourceKey rootOwnerOf(PodGroup pod) {
-        return Family.of(pod).map(chains::get).map(OwnerChain::rootOwner).orElse(pod.key());
+        return Family.of(pod).map(this::chainOf).map(OwnerChain::rootOwner).orElse(pod.key());
     }
 
     private ResourceKey controllerOf(PodGroup pod) {
-        return Family.of(pod).map(chains::get).orElseThrow().owners().getFirst();
+        return Family.of(pod).map(this::chainOf).orElseThrow().owners().getFirst();
     }
 
     PersistentMap<ResourceKey, PodGroup> ownedBy(ResourceKey rootOwner) {
@@ -169,7 +176,8 @@ final class PodIndex {
                             .map(pod -> pod.spec().owner())
                             .orElseGet(() -> snapshot.find(key).flatMap(PodRecord.Owner::of));
         }
-        return new OwnerChain(owners.getLast(), owners.stream().map(PodIndex::linkTo).toList());
+        return new OwnerChain(
+                owners.getLast(), List.copyOf(Lists.transform(owners, PodIndex::linkTo)));
     }
 
     /**
