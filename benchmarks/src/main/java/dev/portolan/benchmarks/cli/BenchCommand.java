@@ -14,6 +14,7 @@ import dev.portolan.benchmarks.members.AgentSuite;
 import dev.portolan.benchmarks.members.AutoscalerSuite;
 import dev.portolan.benchmarks.members.DaemonMemorySuite;
 import dev.portolan.benchmarks.members.EtcdEngineSuite;
+import dev.portolan.benchmarks.members.EtcdGrowthSuite;
 import dev.portolan.benchmarks.members.FleetSuite;
 import dev.portolan.benchmarks.members.FullMembersSuite;
 import dev.portolan.benchmarks.members.GrowthFloorSuite;
@@ -78,6 +79,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new ProtectedIdleSuite(),
                     new DaemonMemorySuite(),
                     new GrowthSuite(),
+                    new EtcdGrowthSuite(),
                     new FullMembersSuite(/* hasAgents= */ false),
                     new FullMembersSuite(/* hasAgents= */ true),
                     new AgentSuite(),

@@ -83,7 +83,8 @@ public final class GrowthSuite implements BenchmarkSuite {
             new Federation(daemon, members, launcher.adminToken(), quick).measure(rows);
             rows.accept(
                     new EditorRate(Duration.ofSeconds(quick ? 1 : 3)).measure(daemon, launcher));
-            new LeaderLoss(launcher, daemon, members).measure(collection(0) + "/web-0", rows);
+            var loss = new LeaderLoss(launcher, daemon, members);
+            loss.measure(loss.addFollowers(closer), rows);
         }
     }
 

@@ -11,55 +11,49 @@ import dev.portolan.control.engines.LocalPorts;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Adds two nodes to a single one, kills it, and edits a Deployment through a survivor. The new
- * leader has never propagated an object, so that code is cold, as after any first change of leader.
+ * Kills the leader of three nodes, and edits a Deployment through a survivor. The new leader has
+ * never propagated an object, so that code is cold, as after any first change of leader.
  */
 record LeaderLoss(DaemonLauncher launcher, BenchmarkDaemon leader, List<BareMember> members) {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String MARK = "after-the-leader";
 
-    /**
-     * @param deployment the path of a Deployment that every member has
-     */
-    void measure(String deployment, Consumer<ResultRow> rows)
+    /** Adds two nodes to a single one on the embedded engine. */
+    List<BenchmarkDaemon> addFollowers(Closer closer) throws IOException, InterruptedException {
+        List<BenchmarkDaemon> followers = List.of(add("second", closer), add("third", closer));
+        nodes().require(launcher.node() + " +\\S+ +leader");
+        return followers;
+    }
+
+    void measure(List<BenchmarkDaemon> followers, Consumer<ResultRow> rows)
             throws IOException, InterruptedException {
-        try (var closer = Closer.create()) {
-            List<BenchmarkDaemon> followers = new ArrayList<>();
-            for (String name : List.of("second", "third")) {
-                followers.add(add(name, closer));
-            }
-            awaitIdle(followers);
-            nodes().require(launcher.node() + " +\\S+ +leader");
-            long writesBefore = writes();
+        String deployment = GrowthSuite.collection(0) + "/web-0";
+        awaitIdle(followers);
+        long writesBefore = writes();
 
-            long startNanos = System.nanoTime();
-            leader.process().close();
-            BenchmarkPoller.untilTrue(
-                    TIMEOUT,
-                    POLL_INTERVAL,
-                    "a new leader",
-                    () -> tryMark(followers.getFirst(), deployment));
-            BenchmarkPoller.untilTrue(
-                    TIMEOUT,
-                    POLL_INTERVAL,
-                    "the edit in all members",
-                    () -> allHaveMark(deployment));
-            String edited = "the leader is killed, until all members have an edit";
-            double seconds = (System.nanoTime() - startNanos) / 1e9;
-            rows.accept(ResultRow.atMost(edited, seconds, "s", 15));
+        long startNanos = System.nanoTime();
+        leader.process().close();
+        BenchmarkPoller.untilTrue(
+                TIMEOUT,
+                POLL_INTERVAL,
+                "a new leader",
+                () -> tryMark(followers.getFirst(), deployment));
+        BenchmarkPoller.untilTrue(
+                TIMEOUT, POLL_INTERVAL, "the edit in all members", () -> allHaveMark(deployment));
+        String edited = "the leader is killed, until all members have an edit";
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        rows.accept(ResultRow.atMost(edited, seconds, "s", 5));
 
-            awaitIdle(followers);
-            String rewritten = "the new leader's writes to unchanged copies";
-            double needless = (double) (writes() - writesBefore - members.size());
-            rows.accept(ResultRow.atMost(rewritten, needless, "writes", 0));
-        }
+        awaitIdle(followers);
+        String rewritten = "the new leader's writes to unchanged copies";
+        double needless = (double) (writes() - writesBefore - members.size());
+        rows.accept(ResultRow.atMost(rewritten, needless, "writes", 0));
     }
 
     private static boolean tryMark(BenchmarkDaemon daemon, String deployment) {
