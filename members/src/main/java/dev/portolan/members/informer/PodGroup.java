@@ -77,7 +77,7 @@ public record PodGroup(
         key = shared(key);
         requireNonNull(traits, "traits");
         lastCreatedAt = SHARED.intern(requireNonNull(lastCreatedAt, "lastCreatedAt"));
-        readySince = List.copyOf(Lists.transform(readySince, SHARED::intern));
+        readySince = SHARED.intern(List.copyOf(Lists.transform(readySince, SHARED::intern)));
         identities = identities.isEmpty() ? Map.of() : identities;
     }
 

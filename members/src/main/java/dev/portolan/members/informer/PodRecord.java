@@ -62,11 +62,16 @@ public record PodRecord(
 
     private static final int BYTES_PER_ENTRY = 128;
 
-    /** A reference to the controller of an object. */
+    /**
+     * A reference to the controller of an object.
+     *
+     * @param uid empty for a built-in kind, whose name is enough to find it
+     */
     public record Owner(String apiVersion, String kind, String name, String uid) {
         public Owner {
             apiVersion = SHARED.intern(apiVersion);
             kind = SHARED.intern(kind);
+            uid = apiVersion.contains(".") ? uid : "";
         }
 
         public static Optional<Owner> of(Document object) {

@@ -16,6 +16,7 @@ import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.DesiredObject;
 import dev.portolan.propagation.apply.PodAdoptionRule;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -95,14 +96,19 @@ final class CachedFields {
                     WorkloadReport.DESIRED_REPLICAS);
         }
         copyFields(object.at("spec"), root.putObject("spec"), "replicas", "ordinals");
-        copyFields(
-                object.at("status"),
-                root.putObject("status"),
-                "phase",
-                "active",
-                "ready",
-                "succeeded",
-                "failed");
+        if (type.equals(ResourceType.REPLICA_SETS)) {
+            // A member has ten for each Deployment, and they are found by name.
+            root.withObject("/metadata").remove(List.of("uid", "creationTimestamp"));
+        } else {
+            copyFields(
+                    object.at("status"),
+                    root.putObject("status"),
+                    "phase",
+                    "active",
+                    "ready",
+                    "succeeded",
+                    "failed");
+        }
         UsedObjectIndex.retain(type, object, root);
         OrphanedPods.retain(type, object, root);
         PodAdoptionRule.retain(type, object, root);

@@ -75,8 +75,10 @@ final class MemberViewUpdater {
     private final UsedObjectIndex usedObjects = new UsedObjectIndex();
     private final InventoryCollector inventory = new InventoryCollector();
 
-    /** The top-level owners whose pods use capacity outside any Placement. */
-    private final Set<ResourceKey> foreignOwners = new HashSet<>();
+    /**
+     * The top-level owners whose pods a Placement covers or could adopt. All others are foreign.
+     */
+    private final Set<ResourceKey> coveredOwners = new HashSet<>();
 
     private final SetMultimap<String, ResourceKey> eventsByUid = HashMultimap.create();
     private final Map<String, ResourceKey> managedByUid = new HashMap<>();
@@ -262,7 +264,7 @@ final class MemberViewUpdater {
                 pod,
                 input.snapshot()
                         .findPods(pod)
-                        .filter(_ -> foreignOwners.contains(pods.rootOwnerOf(pod))));
+                        .filter(_ -> !coveredOwners.contains(pods.rootOwnerOf(pod))));
     }
 
     private void updateWorkload(ResourceKey key) {
@@ -284,8 +286,8 @@ final class MemberViewUpdater {
                         : List.of();
         identities =
                 addressed.isEmpty() ? identities.without(key) : identities.with(key, addressed);
-        boolean isForeign = !all.isEmpty() && !isPlaced && !isAdoptable(key);
-        if (isForeign ? foreignOwners.add(key) : foreignOwners.remove(key)) {
+        boolean isCovered = isPlaced || (!all.isEmpty() && isAdoptable(key));
+        if (isCovered ? coveredOwners.add(key) : coveredOwners.remove(key)) {
             all.keySet().forEach(this::recount);
         }
         onCordonedNodes =

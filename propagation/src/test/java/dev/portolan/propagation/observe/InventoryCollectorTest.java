@@ -214,7 +214,10 @@ class InventoryCollectorTest {
         }
 
         MemberInventory inventory = validInventory();
-        assertThat(Json.tree(inventory).toString()).hasSizeLessThan(50_000);
+        assertThat(Json.tree(inventory).toString()).hasSizeLessThan(20_000);
+        assertThat(inventory.nodeShapes())
+                .as("the emptiest nodes are hardly merged")
+                .anyMatch(shape -> shape.free().cpu().value() >= 5_990);
         assertThat(inventory.nodePools())
                 .allSatisfy(pool ->
                         assertThat(Json.read(Json.tree(pool), NodePool.class)).isEqualTo(pool));
