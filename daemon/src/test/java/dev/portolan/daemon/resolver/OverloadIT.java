@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.io.Closer;
+import com.google.common.io.Resources;
 
 import dev.portolan.control.engines.LocalPorts;
 
@@ -37,6 +38,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -44,6 +46,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -64,11 +67,13 @@ class OverloadIT {
 
     @TempDir private Path directory;
     private final Closer closer = Closer.create();
-    private final List<Integer> ports = LocalPorts.findFree(3);
+    private final List<Integer> ports = LocalPorts.findFree(4);
     private final InetSocketAddress dns = new InetSocketAddress(LOOPBACK, ports.get(0));
     private final InetSocketAddress http = new InetSocketAddress(LOOPBACK, ports.get(1));
     private DatagramSocket upstream;
     private Process resolver;
+    private int probes;
+    private Duration cpuTime = Duration.ZERO;
 
     @BeforeEach
     void openUpstream() throws IOException {
@@ -85,7 +90,7 @@ class OverloadIT {
     @ParameterizedTest
     @CsvSource({"dns", "tls"})
     void manyNamesForASilentUpstream(String scheme) throws Exception {
-        start(scheme, "");
+        start(scheme, "read_timeout 60s");
         List<DatagramSocket> pods = new ArrayList<>();
         for (int pod = 2; pod < 22; pod++) {
             pods.add(
@@ -101,19 +106,42 @@ class OverloadIT {
             }
         }
 
-        assertAnswers(true);
+        assertSurvives();
     }
 
     @ParameterizedTest
     @CsvSource({"1, 60000", "15000, 0"})
     void largeQueriesForASilentUpstream(int options, int optionBytes) throws Exception {
-        start("dns", "{\n max_concurrent 1000\n}");
+        start("dns", "max_concurrent 1000");
         Message large = query("large.example.");
         List<EDNSOption> padding =
                 Collections.nCopies(options, new GenericEDNSOption(65_001, new byte[optionBytes]));
         large.addRecord(new OPTRecord(1232, 0, 0, 0, padding), Section.ADDITIONAL);
 
         flood(dns, 4, framed(large, 128));
+    }
+
+    @Test
+    void transfersFromASilentUpstream() throws Exception {
+        start("dns", "read_timeout 60s");
+
+        flood(
+                dns,
+                20,
+                framed(Message.newQuery(Record.newRecord(Name.root, Type.AXFR, DClass.IN)), 128));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1", "'\\r\\n', 100"})
+    void httpRequestsWithManyHeaders(String end, int requests) throws Exception {
+        start("dns", "read_timeout 60s");
+        String path =
+                "/dns-query?dns="
+                        + Base64.getUrlEncoder().encodeToString(query("slow.example.").toWire());
+        String request =
+                "GET " + path + " HTTP/1.1\r\n" + "a:b\r\n".repeat(1_300) + end.translateEscapes();
+
+        flood(http, 1_000, request.repeat(requests).getBytes(US_ASCII));
     }
 
     @Test
@@ -140,6 +168,7 @@ class OverloadIT {
         String headers = "\203\206\4\12/dns-query\1\1a\17\53\177\200\40" + "x".repeat(4_223);
         for (int stream = 1; stream < 200; stream += 2) {
             frames.write(frame(1, 4, stream, headers));
+            frames.write(frame(0, 0, stream, "x".repeat(600)));
         }
 
         flood(http, 190, frames.toByteArray());
@@ -155,7 +184,7 @@ class OverloadIT {
     private void start(String scheme, String forwardOptions) throws Exception {
         var zone =
                 new StringBuilder(
-                        "@ 60 SOA ns hostmaster 1 7200 1800 86400 60\nweb 60 A 192.0.2.1\n");
+                        "@ 60 SOA ns hostmaster 1 7200 1800 86400 60\n* 60 A 192.0.2.1\n");
         IntStream.range(0, 3_000)
                 .forEach(i -> zone.append("huge 60 A 10.0.%d.%d\n".formatted(i / 256, i % 256)));
         Path corefile =
@@ -165,14 +194,21 @@ class OverloadIT {
                         .:%d https://.:%d {
                             bind 127.0.0.1
                             cache 600
+                            prometheus 127.0.0.1:%d
+                            timeouts {
+                                read 60s
+                            }
                             file %s local
                             forward %s 127.0.0.1:%d
-                            forward . %s://127.0.0.1:%5$d %s
+                            forward . %s://127.0.0.1:%6$d {
+                                %s
+                            }
                         }
                         """
                                 .formatted(
                                         dns.getPort(),
                                         http.getPort(),
+                                        ports.get(3),
                                         Files.writeString(directory.resolve("zone"), zone),
                                         CACHED,
                                         upstream.getLocalPort(),
@@ -228,6 +264,27 @@ class OverloadIT {
                 assertAnswers(true);
             }
         }
+        assertSurvives();
+    }
+
+    /** Waits until the resolver has taken in the whole flood. */
+    private void assertSurvives() throws IOException {
+        await().atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500))
+                .until(this::hasBeenIdle);
+
+        assertAnswers(true);
+        assertThat(
+                        Resources.toString(
+                                URI.create("http://127.0.0.1:" + ports.get(3) + "/metrics").toURL(),
+                                US_ASCII))
+                .containsPattern("portolan_dns_shed_total\\S+ [1-9]");
+    }
+
+    private boolean hasBeenIdle() {
+        Duration before = cpuTime;
+        cpuTime = resolver.info().totalCpuDuration().orElse(before);
+        return cpuTime.minus(before).toMillis() < 100;
     }
 
     private static boolean hasMoreAfterWrite(SocketChannel channel, ByteBuffer bytes) {
@@ -243,7 +300,7 @@ class OverloadIT {
         var client = new SimpleResolver(dns);
         client.setTCP(overTcp);
         client.setTimeout(Duration.ofSeconds(30));
-        for (String name : List.of("web.local.", CACHED)) {
+        for (String name : List.of("new-" + probes++ + ".local.", CACHED)) {
             try {
                 assertThat(client.send(query(name)).getSection(Section.ANSWER)).as(name).hasSize(1);
             } catch (IOException e) {

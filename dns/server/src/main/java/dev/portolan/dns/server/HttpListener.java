@@ -53,10 +53,8 @@ final class HttpListener implements DnsListener {
     private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long UNLIMITED = 0xffff_ffffL;
 
-    private static final int HTTP2_CONNECTION_BYTES = 48 << 10;
-
-    /** Includes the pipelined requests that one read can bring. */
-    private static final int HTTP1_CONNECTION_BYTES = 256 << 10;
+    /** Short headers take twenty times their size when they are parsed. */
+    private static final int MAX_HTTP1_HEADER_BYTES = 4 << 10;
 
     /** An HTTP/2 stream with its body, without headers. */
     private static final int STREAM_BYTES = (3 << 10) + HttpQueryResponder.MAX_QUERY_BYTES;
@@ -91,13 +89,17 @@ final class HttpListener implements DnsListener {
         this.tls = listenerOptions.tls();
         this.credentials = tls.map(ReloadingTlsConfig::current);
         this.vertx =
-                Vertx.vertx(
-                        new VertxOptions()
-                                .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
-                                .setFileSystemOptions(
-                                        new FileSystemOptions()
-                                                .setFileCachingEnabled(false)
-                                                .setClassPathResolvingEnabled(false)));
+                Vertx.builder()
+                        .withTransport(new MeteredTransport(memory))
+                        .with(
+                                new VertxOptions()
+                                        .setEventLoopPoolSize(
+                                                Runtime.getRuntime().availableProcessors())
+                                        .setFileSystemOptions(
+                                                new FileSystemOptions()
+                                                        .setFileCachingEnabled(false)
+                                                        .setClassPathResolvingEnabled(false)))
+                        .build();
         Handler<HttpServerRequest> delegate = handlerFactory.apply(vertx);
         Handler<HttpServerRequest> requestHandler =
                 request -> {
@@ -129,15 +131,13 @@ final class HttpListener implements DnsListener {
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
         }
-        Optional<ClientMemory.Reservation> stream = tryReserve(request.connection(), bytes);
+        Optional<ClientMemory.Reservation> stream =
+                memory.tryReserve(
+                        HttpQueryResponder.address(request.connection().remoteAddress())
+                                .getAddress(),
+                        bytes);
         stream.ifPresent(held -> request.response().closeHandler(_ -> held.close()));
         return stream.isPresent();
-    }
-
-    private Optional<ClientMemory.Reservation> tryReserve(HttpConnection connection, long bytes) {
-        return Optional.ofNullable(connection.remoteAddress())
-                .flatMap(client ->
-                        memory.tryReserve(HttpQueryResponder.address(client).getAddress(), bytes));
     }
 
     /**
@@ -262,20 +262,13 @@ final class HttpListener implements DnsListener {
 
     private void onConnect(HttpConnection connection) {
         HttpLimits current = limits;
-        boolean isHttp2 = connection.protocolVersion() == HttpVersion.HTTP_2;
-        Optional<ClientMemory.Reservation> held =
-                tryReserve(connection, isHttp2 ? HTTP2_CONNECTION_BYTES : HTTP1_CONNECTION_BYTES);
-        boolean accepted =
-                held.isPresent() && connections.tryAdd(connection, current.maxConnections());
-        connection.closeHandler(_ -> {
-            connections.remove(connection);
-            held.ifPresent(ClientMemory.Reservation::close);
-        });
+        boolean accepted = connections.tryAdd(connection, current.maxConnections());
+        connection.closeHandler(closed -> connections.remove(connection));
         connection.exceptionHandler(
                 e -> log.debug("event=dns-http-closed detail={}", e.toString()));
         if (!accepted) {
             connection.close();
-        } else if (isHttp2) {
+        } else if (connection.protocolVersion() == HttpVersion.HTTP_2) {
             connection.updateSettings(http2Settings(current));
         }
     }
@@ -284,6 +277,7 @@ final class HttpListener implements DnsListener {
         var options =
                 new HttpServerOptions()
                         .setIdleTimeout((int) HttpConnectionTracker.IDLE_TIMEOUT.toSeconds())
+                        .setMaxHeaderSize(MAX_HTTP1_HEADER_BYTES)
                         .setInitialSettings(http2Settings(limits));
         if (listenerOptions.tls().isPresent()) {
             ServerSSLOptions sslOptions =

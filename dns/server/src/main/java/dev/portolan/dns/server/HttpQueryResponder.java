@@ -109,7 +109,9 @@ final class HttpQueryResponder {
                         .tryReserve(
                                 address(connection.remoteAddress()).getAddress(),
                                 2L * message.bytes().length());
-        memory.ifPresent(held -> write.get().onComplete(_ -> held.close()));
+        // The write of a cancelled gRPC call throws.
+        memory.ifPresent(held ->
+                Future.succeededFuture().compose(_ -> write.get()).onComplete(_ -> held.close()));
         return memory.isPresent();
     }
 

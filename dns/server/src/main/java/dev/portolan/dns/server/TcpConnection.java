@@ -112,7 +112,10 @@ final class TcpConnection {
         this.memory =
                 shared.responder()
                         .connectionMemory()
-                        .tryReserve(client.getAddress(), stream.retainedBytes())
+                        .tryOpen(
+                                client.getAddress(),
+                                stream.retainedBytes(),
+                                () -> loop.execute(this::close))
                         .orElseThrow(() -> new IOException(client + " holds too much memory"));
     }
 

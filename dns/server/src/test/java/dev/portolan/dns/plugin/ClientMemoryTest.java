@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,24 @@ class ClientMemoryTest {
         held.close();
 
         assertThat(flood(1)).hasSize(800);
+    }
+
+    @Test
+    void aNewcomerEvictsTheOldestConnectionsOfTheHeaviestClientButNeverTheReverse() {
+        List<String> closed = new ArrayList<>();
+        var _ = memory.tryOpen(client(2), 100, () -> closed.add("light")).orElseThrow();
+        List<ClientMemory.Reservation> heavy =
+                IntStream.range(0, 7)
+                        .mapToObj(i ->
+                                memory.tryOpen(client(1), 100, () -> closed.add("heavy " + i))
+                                        .orElseThrow())
+                        .toList();
+
+        assertThat(memory.tryOpen(client(1), 100, () -> {})).isEmpty();
+        assertThat(memory.tryOpen(client(3), 350, () -> {})).isPresent();
+
+        assertThat(closed).containsExactly("heavy 0", "heavy 1");
+        assertThat(heavy.getFirst().tryResize(1)).isFalse();
     }
 
     private Deque<ClientMemory.Reservation> flood(int client) {

@@ -22,9 +22,11 @@ import dev.portolan.dns.wire.ResourceRecord;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 
@@ -163,6 +165,34 @@ class ClientLimitsIT {
                                         .await()
                                         .statusCode())
                         .isEqualTo(200);
+            }
+        } finally {
+            vertx.close().await();
+        }
+    }
+
+    @Test
+    void aReplyThatCannotBeWrittenGivesItsMemoryBack() throws Exception {
+        var responder = new HttpQueryResponder(largeResponder, new EncoderPool());
+        var reply =
+                new HttpQueryResponder.Result.Message(
+                        Buffer.buffer(new byte[60_000]), QueryResponder.OVERLOADED);
+        Vertx vertx = Vertx.vertx();
+        try (HttpListener listener = https(largeResponder)) {
+            HttpConnection connection =
+                    vertx.createHttpClient()
+                            .request(HttpMethod.GET, listener.address().getPort(), "127.0.0.1", "/")
+                            .await()
+                            .connection();
+            for (int i = 0; i < 100; i++) {
+                assertThat(
+                                responder.trySend(
+                                        connection,
+                                        reply,
+                                        () -> {
+                                            throw new IllegalStateException("The stream is failed");
+                                        }))
+                        .isTrue();
             }
         } finally {
             vertx.close().await();

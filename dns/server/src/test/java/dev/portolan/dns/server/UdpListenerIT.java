@@ -74,7 +74,7 @@ class UdpListenerIT {
             client.connect(listener.address());
             byte[] blocking = query(1, "a.slow.").toWire();
             byte[] quick = query(2, "a.quick.").toWire();
-            for (int sent = 1; sent <= StalledPlugin.MAX_WAITING + 64; sent++) {
+            for (int sent = 1; sent <= 256; sent++) {
                 client.send(new DatagramPacket(blocking, blocking.length));
                 if (sent % 64 == 0) {
                     client.send(new DatagramPacket(quick, quick.length));
