@@ -1191,3 +1191,20 @@ spec:
                 type: "string"
                 format: "date-time"
                 description: "The end of the grace period, at which the agent deletes the copy."
+              grant:
+                type: "object"
+                description: "The last grant that the node was given. The control cluster lists only copies whose grant it has signed for their member."
+                properties:
+                  epoch:
+                    type: "integer"
+                    format: "int64"
+                    minimum: 0
+                    description: "The epoch of the grant."
+                  primary:
+                    description: "The primary of that epoch."
+                    type: "string"
+                    pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"
+                  signature:
+                    type: "string"
+                    maxLength: 64
+                    description: "The signature from the VolumeGroup's spec."

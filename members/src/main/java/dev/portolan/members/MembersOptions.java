@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param heartbeatTimeout the time after which a member with failing probes is not Ready, and an
  *     agent without a heartbeat is lost
  * @param probeInterval the time between probes of a healthy member
- * @param requestTimeout the limit for one API request, including the time to connect
+ * @param requestTimeout the limit for one API request, including the time to connect; up to three
+ *     times as much while the member is slow
  * @param initialBackoff the delay before the first retry; it doubles with each failure
  * @param maxBackoff the maximum delay before a retry
  * @param resyncInterval the maximum time between full passes, even without watch events

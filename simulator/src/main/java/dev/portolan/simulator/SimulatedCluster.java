@@ -1,5 +1,7 @@
 package dev.portolan.simulator;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindCatalog;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -77,6 +80,7 @@ public final class SimulatedCluster implements AutoCloseable {
     private final InetSocketAddress gatewayAddress;
     private final Map<Integer, InetSocketAddress> exposed = new HashMap<>(); // guarded by itself
     private final List<MemberProgram> programs = new CopyOnWriteArrayList<>();
+    private volatile Duration answerDelay = Duration.ZERO;
     private Lifecycle lifecycle = Lifecycle.RUNNING; // guarded by this
 
     /**
@@ -112,6 +116,10 @@ public final class SimulatedCluster implements AutoCloseable {
                                                 adminToken,
                                                 UserIdentity.administrator("portolan-admin"))))
                         .withAddedRoutes(metrics.routes())
+                        .withInterceptor((_, _, stored) -> {
+                            Uninterruptibles.sleepUninterruptibly(answerDelay);
+                            return stored.get();
+                        })
                         .withGarbageCollection();
         BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant())
                 .forEach(store::write);
@@ -207,6 +215,11 @@ public final class SimulatedCluster implements AutoCloseable {
     /** Sets the CPU and memory usage that the member reports for its running pods from now on. */
     public void setPodLoad(PodLoad load) {
         metrics.setLoad(load);
+    }
+
+    /** Makes the API server wait for this long before it handles each request for objects. */
+    public void setAnswerDelay(Duration delay) {
+        answerDelay = delay;
     }
 
     /** Returns the number of simulated pods' volume writes that the gate has denied. */

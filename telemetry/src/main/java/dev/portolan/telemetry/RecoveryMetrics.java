@@ -103,8 +103,8 @@ final class RecoveryMetrics {
     private static final Family LOCATION_HEALTHY =
             new Family(
                     "portolan_backup_location_healthy",
-                    "1 while a bucket is Ready and any backups of the control cluster succeed,"
-                            + " otherwise 0.");
+                    "1 while a bucket is Ready and Authentic, and any backups of the control"
+                            + " cluster succeed, otherwise 0.");
     private static final Family CONTROL_BACKUP_TIMESTAMP =
             new Family(
                     "portolan_backup_last_control_timestamp_seconds",

@@ -71,6 +71,9 @@ final class PolicyAuthorizer {
         write.oldObject().ifPresent(old -> checkSelectors(caller, write.key(), old));
         checkSelectors(caller, write.key(), write.object());
         checkAffinity(write);
+        if (keepsAuthorOfOverrides(write, warnings)) {
+            return withAuthor(write.object(), previousAuthor);
+        }
         if (!takesOver && previousAuthor.isPresent() && keepsAuthor(write, previousAuthor.get())) {
             warnings.accept(
                     "the policy still uses only the clusters allowed to \"%s\"; to use yours, set the annotation %s to a new value"
@@ -96,17 +99,49 @@ final class PolicyAuthorizer {
 
     /**
      * Authorizes the write of an override policy, whose author is the last user to change its spec
-     * or to take it over.
+     * or to take it over, unless that would lend rights to another user's rules.
      */
-    Document authorizeOverrides(ObjectWrite write) {
+    Document authorizeOverrides(ObjectWrite write, Consumer<String> warnings) {
+        Optional<PolicyAuthor> previousAuthor = write.oldObject().flatMap(PolicyAuthor::of);
         if (!write.changes("spec") && !write.takesOver()) {
-            return withAuthor(write.object(), write.oldObject().flatMap(PolicyAuthor::of));
+            return withAuthor(write.object(), previousAuthor);
         }
         UserIdentity caller = write.caller();
         write.oldObject().ifPresent(old -> checkSelectors(caller, write.key(), old));
         checkSelectors(caller, write.key(), write.object());
         return withAuthor(
-                write.object(), Optional.of(new PolicyAuthor(caller.user(), caller.groups())));
+                write.object(),
+                keepsAuthorOfOverrides(write, warnings)
+                        ? previousAuthor
+                        : Optional.of(new PolicyAuthor(caller.user(), caller.groups())));
+    }
+
+    /**
+     * Returns true, with a warning, if the caller is an administrator with more rights than the
+     * author of the stored override rules. Checks of the copies would otherwise pass all of them.
+     */
+    private boolean keepsAuthorOfOverrides(ObjectWrite write, Consumer<String> warnings) {
+        Optional<PolicyAuthor> kept =
+                write.oldObject()
+                        .filter(old -> !old.at("spec", "overrides").isEmpty() && !write.takesOver())
+                        .flatMap(PolicyAuthor::of)
+                        .filter(author -> !author.user().equals(write.caller().user()))
+                        .filter(author ->
+                                rank(write.caller())
+                                        > rank(new UserIdentity(author.user(), author.groups())));
+        kept.ifPresent(author ->
+                warnings.accept(
+                        "the policy still acts with the rights of \"%s\"; to use yours, set the annotation %s to a new value"
+                                .formatted(author.user(), PolicyAuthor.TAKE_OVER_ANNOTATION)));
+        return kept.isPresent();
+    }
+
+    /** Only {@code system:masters} is exempt from the admission of copies. */
+    private int rank(UserIdentity user) {
+        if (user.inAdministratorsGroup()) {
+            return 2;
+        }
+        return rbacAuthorizer.allows(user, AccessRequest.Resource.EVERYTHING) ? 1 : 0;
     }
 
     /**

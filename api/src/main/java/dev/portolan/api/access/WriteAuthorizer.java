@@ -22,7 +22,6 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.rollout.RolloutSnapshot;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
-import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
@@ -133,8 +132,11 @@ public final class WriteAuthorizer {
         if (write.type().equals(ResourceType.ROLLOUTS)) {
             return new RolloutAuthorizer(rbacAuthorizer).authorize(write);
         }
+        if (write.type().equals(ResourceType.RECOVERY_OPERATIONS)) {
+            return new RestoreAuthorizer(rbacAuthorizer, objectLister).authorize(write);
+        }
         if (OverridePolicy.isType(write.type())) {
-            return policyAuthorizer.authorizeOverrides(write);
+            return policyAuthorizer.authorizeOverrides(write, warnings);
         }
         return PlacementPolicy.isType(write.type())
                 ? policyAuthorizer.authorize(write, warnings)
@@ -310,19 +312,6 @@ public final class WriteAuthorizer {
         Document operation = write.object();
         if (Set.of("Backup", "Verify").contains(operation.text("spec", "type"))) {
             return; // They move nothing.
-        }
-        List<String> source = List.of(operation.text("spec", "restore", "backupOf").split("/", -1));
-        if (source.size() == 2
-                && (!source.getFirst().equals(namespace.name())
-                        || operation.has("spec", "restore", "location"))) {
-            require(
-                    write,
-                    VolumeBackup.RESTORE_VERB,
-                    new ResourceKey(
-                            ResourceType.PROTECTED_APPLICATIONS,
-                            Namespace.of(source.getFirst()),
-                            source.getLast()),
-                    "the operation reads the data of another namespace or location");
         }
         List<String> targets =
                 operation

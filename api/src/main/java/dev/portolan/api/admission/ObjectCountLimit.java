@@ -2,6 +2,7 @@ package dev.portolan.api.admission;
 
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.RecoveryOperation;
 
 import java.util.Map;
 
@@ -33,7 +34,7 @@ final class ObjectCountLimit implements AdmissionCheck {
     public Review review(Input input) {
         ResourceType type = input.kind().type();
         Integer max = MAX_PER_NAMESPACE.get(type);
-        if (max == null || input.oldObject().isPresent() || input.inNamespace(type).size() < max) {
+        if (max == null || input.oldObject().isPresent() || competitors(input, type) < max) {
             return Review.ALLOWED;
         }
         if (!input.kind().namespaced()) {
@@ -46,5 +47,14 @@ final class ObjectCountLimit implements AdmissionCheck {
                 "metadata.namespace",
                 "a namespace holds at most %d %s; delete one or use another namespace"
                         .formatted(max, type.plural()));
+    }
+
+    /** A failover competes only with those that are still open. */
+    private static long competitors(Input input, ResourceType type) {
+        return RecoveryOperation.isOpenFailover(type, input.object())
+                ? input.inNamespace(type).stream()
+                        .filter(other -> RecoveryOperation.isOpenFailover(type, other))
+                        .count()
+                : input.inNamespace(type).size();
     }
 }

@@ -377,8 +377,74 @@ final class OverrideAdmissionTest {
                 .contains("no hostPID");
     }
 
+    @Test
+    void aRuleThatTheTemplateBreaksHidesNoOther() {
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", "'paused':true,"));
+        api.expect(
+                201,
+                "edda",
+                "POST",
+                OVERRIDES,
+                policy("o", patch("add", "/spec/template/spec/hostPID", "true"), "")
+                        .replace("lon'", "ams'"));
+        forbidHostPid();
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                ADMISSION + "validatingadmissionpolicies/v",
+                """
+                {'spec':{'validations':[{'expression':'!object.spec.paused','message':'no pause'},
+                  {'expression':'!has(object.spec.template.spec.hostPID)','message':'no hostPID'}]}}
+                """);
+
+        assertThat(laterDenial()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"override", "placement"})
+    void anAdministratorsEditLendsNoRightsWithoutATakeOver(String kind) {
+        String policies = POLICIES.replace("placement", kind);
+        api.expect(
+                201,
+                "root",
+                "POST",
+                RBAC + "clusterrolebindings",
+                """
+                {'metadata':{'name':'ada'},'subjects':[{'kind':'User','name':'ada'}],
+                 'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'ClusterRole','name':'cluster-admin'}}
+                """);
+        api.expect(201, "edda", "POST", policies, policy("o", CRITICAL, ""));
+        String path = policies + "/o";
+
+        for (String user : List.of("ada", "root")) {
+            var edited =
+                    api.expect(
+                            200,
+                            user,
+                            "PATCH",
+                            path,
+                            "{'spec':{'priority':%d}}".formatted(user.length()));
+            assertThat(edited.text("status", "author", "user")).isEqualTo("edda");
+            assertThat(edited.warnings()).anyMatch(warning -> warning.contains("take-over"));
+        }
+        assertThat(
+                        api.expect(
+                                        200,
+                                        "root",
+                                        "PATCH",
+                                        path,
+                                        "{'metadata':{'annotations':{'portolan.dev/take-over':'1'}}}")
+                                .text("status", "author", "user"))
+                .isEqualTo("root");
+    }
+
     private Optional<String> laterDenial(String change) {
         api.expect(201, "edda", "POST", OVERRIDES, policy("o", change, "").replace("lon'", "ams'"));
+        return laterDenial();
+    }
+
+    private Optional<String> laterDenial() {
         Document web =
                 api.store()
                         .list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadConsistency.LOCAL)

@@ -9,7 +9,10 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -177,6 +180,79 @@ final class RecoveryWritesTest {
                         "foreign",
                         restore.formatted("default").replace("{", "{'location':'other',")));
         api.expect(201, "root", "POST", operations, failover("theirs", restore.formatted("bank")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'backupOf':'default/db'", "'retainedFrom':'db'"})
+    void theDataOfAnEarlierNamespaceNeedsTheVerbRestore(String source) {
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        String created =
+                api.expect(200, "root", "GET", "/api/v1/namespaces/default", "")
+                        .text("metadata", "creationTimestamp");
+        Instant former = Instant.parse(created).minusSeconds(60);
+        Instant own = former.plusSeconds(120);
+        String status =
+                """
+                {'metadata':{'name':'db'},'status':{'group':'default/db/data',%%s,
+                 'points':[{'generation':2,'time':'%s'},{'generation':1,'time':'%s'}]}}
+                """
+                        .formatted(own, former);
+        api.store(ResourceType.VOLUME_BACKUPS, Namespace.NONE, status.formatted("'location':'a'"));
+        api.store(
+                ResourceType.RETAINED_COPIES,
+                Namespace.NONE,
+                status.formatted("'member':'fra','keepUntil':'" + own + "'"));
+        String operations = PORTOLAN_API + "recoveryoperations";
+        String restore =
+                failover("%s", ",'restore':{%s," + source + "}").replace("Failover", "Restore");
+
+        for (String choice : List.of("'asOf':'" + former + "'", "'generation':1")) {
+            assertThat(
+                            api.expect(
+                                            403,
+                                            "edda",
+                                            "POST",
+                                            operations,
+                                            restore.formatted("a", choice))
+                                    .text("message"))
+                    .contains("restore", "older than this namespace");
+        }
+        assertThat(
+                        api.expect(
+                                        201,
+                                        "edda",
+                                        "POST",
+                                        operations,
+                                        restore.formatted("a", "'asOf':'" + own + "'"))
+                                .text("spec", "restore", "notBefore"))
+                .isEqualTo(created);
+        assertThat(
+                        api.expect(
+                                        201,
+                                        "root",
+                                        "POST",
+                                        operations,
+                                        restore.formatted("b", "'generation':1"))
+                                .text("spec", "restore", "notBefore"))
+                .isEmpty();
+    }
+
+    @Test
+    void otherOperationsNeverKeepAFailoverFromBeingCreated() {
+        for (int i = 0; i < 1_000; i++) {
+            api.store(
+                    ResourceType.RECOVERY_OPERATIONS,
+                    Namespace.of("default"),
+                    failover("f" + i, "")
+                            .replace(
+                                    "}}",
+                                    "},'status':{'phase':'Succeeded','completionTime':'2026-01-01T00:00:00Z'}}"));
+        }
+        String operations = PORTOLAN_API + "recoveryoperations";
+
+        api.expect(
+                422, "root", "POST", operations, failover("b", "").replace("Failover", "Backup"));
+        api.expect(201, "root", "POST", operations, failover("f", ""));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.portolan.benchmarks.members;
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -11,6 +12,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class WideFleetSuite implements BenchmarkSuite {
         int copies = size / 10;
         try (var directory = ScratchDirectory.create("portolan-bench-wide");
                 var members = new SimulatedMembers(size, directory.path());
-                var daemon = BenchmarkDaemon.start(directory.path())) {
+                var daemon = start(new DaemonLauncher(directory.path(), "bench"))) {
             members.join(daemon);
             members.all().forEach(member -> member.setControllersRunning(false));
             daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", policy(copies));
@@ -77,6 +79,11 @@ public final class WideFleetSuite implements BenchmarkSuite {
                             label + "a new one arrives, median", arrivals.quantile(0.5), "s", 3));
             rows.accept(loseOne(daemon, members.all(), copies, label));
         }
+    }
+
+    /** Each Placement takes about 40 KB, so together they exceed the default of a namespace. */
+    private static BenchmarkDaemon start(DaemonLauncher launcher) throws IOException {
+        return BenchmarkDaemon.await(launcher, launcher.startAlone(DaemonLauncher.LARGE_STORAGE));
     }
 
     private static ResultRow loseOne(

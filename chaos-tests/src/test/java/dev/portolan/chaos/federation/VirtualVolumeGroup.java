@@ -92,7 +92,8 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
                             last.spec().group(),
                             last.status().retained().points(),
                             1,
-                            clock.instant().plus(Duration.ofDays(7)));
+                            clock.instant().plus(Duration.ofDays(7)),
+                            Optional.of(RetainedCopy.SignedGrant.of(last.spec())));
             member.put(retainedCopy(member), root -> root.set("status", Json.tree(status)));
         }
         member.get(retainedCopy(member))

@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentPauseGate;
 import dev.portolan.members.agent.AgentSelfCheck;
 import dev.portolan.members.agent.AgentTiming;
@@ -45,7 +46,7 @@ import java.util.function.BooleanSupplier;
                 "Runs a member cluster's agent: heartbeat, latency probes, the summary of nodes and"
                         + " pods and, in pull mode, the tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
+    private static final Duration TIMEOUT = MembersOptions.DEFAULTS.requestTimeout();
 
     /** The part of the heap for nodes and pods. The rest is for list pages and the tunnel. */
     private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() * 5 / 8;
@@ -122,7 +123,7 @@ public final class AgentCommand implements Callable<Integer> {
                 MemberAgent.start(
                         member.name(),
                         api,
-                        new PeerProbe(vertx, Optional.empty(), TIMEOUT),
+                        new PeerProbe(vertx, Optional.empty(), AgentTiming.DEFAULTS.probeTimeout()),
                         AgentPauseGate.OPEN,
                         AgentTiming.DEFAULTS,
                         clock));

@@ -10,7 +10,7 @@ import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.members.agent.AgentTiming;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.LocalResolver;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
@@ -44,7 +44,7 @@ import java.util.concurrent.Callable;
                 "Configures the HAProxy of a managed gateway, and answers for clusterset.local in"
                         + " its member. `portolan join --gateway managed` installs it.")
 public final class GatewayAgentCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
+    private static final Duration TIMEOUT = MembersOptions.DEFAULTS.requestTimeout();
     private static final int MONITOR_PORT = 8404;
 
     /**

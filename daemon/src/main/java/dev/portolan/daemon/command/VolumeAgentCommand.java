@@ -54,7 +54,9 @@ import java.util.function.Supplier;
                 "Replicates and fences protected volumes on one node of a member cluster. `portolan"
                         + " join --volumes` installs it.")
 public final class VolumeAgentCommand implements Callable<Integer> {
+    /** A dead connection is replaced after three times this, which must be well within a lease. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Path DATA_DIRECTORY = Path.of("/var/lib/portolan-volumes");
     private static final Path TLS_DIRECTORY = Path.of("/etc/portolan");
     private static final Path PEERS_DIRECTORY = Path.of("/etc/portolan-peers");

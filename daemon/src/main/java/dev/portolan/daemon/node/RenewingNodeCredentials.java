@@ -44,7 +44,10 @@ public final class RenewingNodeCredentials implements CredentialSource {
     public synchronized NodeCredentials current() {
         Instant now = clock.instant();
         NodeCredentials cached = credentials;
-        if (cached != null && now.isBefore(issuedAt.plus(RENEWAL_INTERVAL))) {
+        // After the clock has gone back, the certificate is not valid yet.
+        if (cached != null
+                && !now.isBefore(issuedAt)
+                && now.isBefore(issuedAt.plus(RENEWAL_INTERVAL))) {
             return cached;
         }
         IssuedCertificate certificate = authority.issueNode(identity.uri());

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.service.MemberService;
 import dev.portolan.propagation.apply.MemberWriteObserver;
 import dev.portolan.propagation.runtime.MembersRuntime;
 
@@ -163,6 +164,72 @@ class MemberServiceExportIT {
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         !existsInImporter(ResourceType.ENDPOINT_SLICES, "portolan-import-web.fra"));
+    }
+
+    @Test
+    void aMemberExportsAManagedServiceOnlyIfItWasPlacedThereOrIsNamed() {
+        putInFederation(
+                ResourceType.SERVICES,
+                """
+                {'apiVersion': 'v1', 'kind': 'Service', 'metadata': {'namespace': 'shop', 'name': 'web', 'uid': 's1'},
+                 'spec': {'ports': [{'port': 80}]}}
+                """);
+        placeIn("lon");
+        awaitOwnExport("NotAnExporter");
+        await().atMost(AWAIT_TIMEOUT).until(() -> reportOfFra().isEmpty());
+
+        nameExporters("ams, fra");
+        awaitOwnExport("Exported");
+        nameExporters("ams");
+        awaitOwnExport("NotAnExporter");
+
+        placeIn("fra");
+        awaitOwnExport("Exported");
+        placeIn("lon");
+        await().during(Duration.ofSeconds(1)).until(() -> reportOfFra().isPresent());
+    }
+
+    private void placeIn(String member) {
+        putInFederation(
+                ResourceType.PLACEMENTS,
+                """
+                {'metadata': {'namespace': 'shop', 'name': 'web-service'},
+                 'spec': {'workload': {'apiVersion': 'v1', 'kind': 'Service', 'name': 'web'},
+                          'clusters': [{'cluster': '%s', 'replicas': 0}]}}
+                """
+                        .formatted(member));
+    }
+
+    private void nameExporters(String members) {
+        putInFederation(
+                ResourceType.SERVICE_EXPORTS,
+                """
+                {'apiVersion': 'multicluster.x-k8s.io/v1beta1', 'kind': 'ServiceExport',
+                 'metadata': {'namespace': 'shop', 'name': 'web', 'annotations': {'portolan.dev/exporters': '%s'}}}
+                """
+                        .formatted(members));
+    }
+
+    private void putInFederation(ResourceType type, String json) {
+        ApiOnlyMember.put(federation, type, Document.parse(json.replace('\'', '"')));
+    }
+
+    private Optional<StoredObject> reportOfFra() {
+        return federation.getLocal(
+                MemberService.key(EXPORT.namespace(), "web", new ClusterName("fra")));
+    }
+
+    private void awaitOwnExport(String reason) {
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(
+                                        fra.store()
+                                                .getLocal(EXPORT)
+                                                .orElseThrow()
+                                                .content()
+                                                .at("status")
+                                                .findValuesAsText("reason"))
+                                .contains(reason));
     }
 
     private long importRevision() {

@@ -37,6 +37,8 @@ class CredentialRenewalTest {
 
         assertThat(credentials.current().chain().getFirst().getNotAfter())
                 .isAfter(first.chain().getFirst().getNotAfter());
+        now.set(now.get().minus(Duration.ofDays(1)));
+        assertThat(credentials.current().chain().getFirst().getNotBefore()).isBefore(now.get());
     }
 
     @Test

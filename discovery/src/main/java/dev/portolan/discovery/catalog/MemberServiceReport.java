@@ -154,7 +154,8 @@ record MemberServiceReport(
                         TrafficSettings.DEFAULT,
                         false,
                         AllowedCallers.ALL,
-                        List.of()));
+                        List.of(),
+                        /* placed= */ false));
     }
 
     /** Encodes all fields except the cluster, which the enclosing record stores. */

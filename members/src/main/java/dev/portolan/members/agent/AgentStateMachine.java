@@ -255,7 +255,7 @@ final class AgentStateMachine {
 
     private Duration maxSampleAge() {
         return timing.probeInterval()
-                .plus(timing.requestTimeout())
+                .plus(timing.probeTimeout())
                 .multipliedBy(MAX_SAMPLE_AGE_PROBES);
     }
 }

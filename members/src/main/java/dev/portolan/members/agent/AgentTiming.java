@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param probeInterval the time between probes of one peer
  * @param reportInterval the time between checks for a changed report
  * @param peerRefreshInterval the time between reads of the peer list
- * @param requestTimeout the limit for one API request or probe
+ * @param probeTimeout the limit for one probe
  * @param windowSize the number of recent probes from which percentiles are computed
  */
 public record AgentTiming(
@@ -17,7 +17,7 @@ public record AgentTiming(
         Duration probeInterval,
         Duration reportInterval,
         Duration peerRefreshInterval,
-        Duration requestTimeout,
+        Duration probeTimeout,
         int windowSize) {
     public static final AgentTiming DEFAULTS =
             new AgentTiming(

@@ -9,7 +9,11 @@ import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -30,8 +34,13 @@ public final class MemberAgent implements AutoCloseable {
     private final FailureLog apiFailures = new FailureLog(LOG, "agent-request");
     private final Thread loop;
 
-    /** Bounded by the number of peers, since each has at most one probe in flight. */
-    private final BlockingQueue<AgentStateMachine.Input> probeResults = new LinkedBlockingQueue<>();
+    /** The kinds of request to the API server that are in flight. */
+    private final Set<Class<?>> inFlight = ConcurrentHashMap.newKeySet();
+
+    private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
+
+    /** Bounded, since each peer and each kind of request has at most one in flight. */
+    private final BlockingQueue<AgentStateMachine.Input> results = new LinkedBlockingQueue<>();
 
     private MemberAgent(
             ClusterName self,
@@ -69,38 +78,60 @@ public final class MemberAgent implements AutoCloseable {
         try {
             while (true) {
                 gate.awaitRunning();
-                probeResults.drainTo(pending);
+                results.drainTo(pending);
                 pending.add(new AgentStateMachine.Tick());
                 while (!pending.isEmpty()) {
                     AgentStateMachine.Transition transition =
                             stateMachine.step(state, pending.remove(), clock.instant());
                     state = transition.state();
-                    transition.effects().forEach(effect -> execute(effect, pending));
+                    transition.effects().forEach(this::execute);
                 }
                 Thread.sleep(timing.probeInterval().dividedBy(TICKS_PER_PROBE));
             }
         } catch (InterruptedException e) {
             LOG.info("event=agent-stopped member={}", self);
+        } finally {
+            requests.shutdownNow();
+            requests.close();
         }
     }
 
-    private void execute(
-            AgentStateMachine.Effect effect, ArrayDeque<AgentStateMachine.Input> results) {
-        try {
-            switch (effect) {
-                case AgentStateMachine.RenewHeartbeat() -> api.renewHeartbeat(clock.instant());
-                case AgentStateMachine.ReadPeers() ->
-                        results.add(new AgentStateMachine.PeersRead(api.readPeers()));
-                case AgentStateMachine.WriteReport(AgentReport report) -> {
-                    api.writeReport(report);
-                    results.add(new AgentStateMachine.ReportWritten(report));
-                    apiFailures.succeeded();
+    private void execute(AgentStateMachine.Effect effect) {
+        switch (effect) {
+            case AgentStateMachine.RenewHeartbeat() ->
+                    request(effect, () -> api.renewHeartbeat(clock.instant()));
+            case AgentStateMachine.ReadPeers() ->
+                    request(
+                            effect,
+                            () -> results.add(new AgentStateMachine.PeersRead(api.readPeers())));
+            case AgentStateMachine.WriteReport(AgentReport report) ->
+                    request(
+                            effect,
+                            () -> {
+                                api.writeReport(report);
+                                results.add(new AgentStateMachine.ReportWritten(report));
+                                apiFailures.succeeded();
+                            });
+            case AgentStateMachine.Probe(LatencyPeer peer) ->
+                    probe.measure(peer).onSuccess(results::add);
+        }
+    }
+
+    /**
+     * Starts a request on a thread of its own, so that a slow one delays no heartbeat or probe. If
+     * the last of its kind is in flight, the state machine asks again later.
+     */
+    private void request(AgentStateMachine.Effect effect, Runnable request) {
+        if (inFlight.add(effect.getClass())) {
+            requests.execute(() -> {
+                try {
+                    request.run();
+                } catch (MemberException e) {
+                    apiFailures.failed(e);
+                } finally {
+                    inFlight.remove(effect.getClass());
                 }
-                case AgentStateMachine.Probe(LatencyPeer peer) ->
-                        probe.measure(peer).onSuccess(probeResults::add);
-            }
-        } catch (MemberException e) {
-            apiFailures.failed(e);
+            });
         }
     }
 
@@ -108,7 +139,7 @@ public final class MemberAgent implements AutoCloseable {
     public void close() {
         loop.interrupt();
         try {
-            if (!loop.join(timing.requestTimeout().plusSeconds(1))) {
+            if (!loop.join(timing.probeTimeout().plusSeconds(1))) {
                 LOG.warn("event=agent-stop-slow member={}", self);
             }
         } catch (InterruptedException e) {

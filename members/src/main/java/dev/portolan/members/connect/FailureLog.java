@@ -6,8 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Logs a retried operation once for each distinct failure, and once when it recovers. Used by one
- * thread.
+ * Logs a retried operation once for each distinct failure, and once when it recovers. Thread-safe.
  */
 public final class FailureLog {
     private static final int MAX_DISTINCT_FAILURES = 16;
@@ -25,7 +24,7 @@ public final class FailureLog {
         this.operation = operation;
     }
 
-    public void failed(Exception failure) {
+    public synchronized void failed(Exception failure) {
         String reason = String.valueOf(failure.getMessage());
         if (!Thread.currentThread().isInterrupted()
                 && logged.size() < MAX_DISTINCT_FAILURES
@@ -34,7 +33,7 @@ public final class FailureLog {
         }
     }
 
-    public void succeeded() {
+    public synchronized void succeeded() {
         if (!logged.isEmpty()) {
             logged.clear();
             log.info("event={}-recovered", operation);

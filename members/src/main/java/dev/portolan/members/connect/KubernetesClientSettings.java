@@ -102,7 +102,8 @@ public final class KubernetesClientSettings {
     private Config complete(Duration timeout, String userAgent) {
         return new ConfigBuilder(config)
                 .withConnectionTimeout((int) timeout.toMillis())
-                .withRequestTimeout((int) timeout.toMillis())
+                // Informers repeat a list with the same timeout, so they get the longest at once.
+                .withRequestTimeout((int) RequestDeadline.longest(timeout).toMillis())
                 .withRequestRetryBackoffLimit(0)
                 .withOnlyHttpWatches(true)
                 .withUserAgent(userAgent)

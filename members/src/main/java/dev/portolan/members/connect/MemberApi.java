@@ -29,20 +29,20 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * An untyped HTTP client for one member cluster's API server. It uses the transport and credentials
- * of the fabric8 client, and exchanges raw JSON documents. Calls block up to the request timeout.
- * Thread-safe.
+ * of the fabric8 client, and exchanges raw JSON documents. Calls block up to a {@link
+ * RequestDeadline}. Thread-safe.
  */
 public final class MemberApi {
     private static final int EXCERPT_BYTES = 120;
 
     private final ClusterName member;
     private final KubernetesClient client;
-    private final Duration timeout;
+    private final RequestDeadline deadline;
 
     MemberApi(ClusterName member, KubernetesClient client, Duration timeout) {
         this.member = member;
         this.client = client;
-        this.timeout = timeout;
+        deadline = new RequestDeadline(timeout);
     }
 
     /**
@@ -131,7 +131,9 @@ public final class MemberApi {
     }
 
     private Response exchange(String path, HttpRequest.Builder builder) {
-        HttpRequest request = builder.build();
+        Duration timeout = deadline.current();
+        HttpRequest request = builder.timeout(timeout.toMillis(), TimeUnit.MILLISECONDS).build();
+        long startNanos = System.nanoTime();
         CompletableFuture<HttpResponse<byte[]>> pending;
         try {
             pending = client.getHttpClient().sendAsync(request, byte[].class);
@@ -152,6 +154,8 @@ public final class MemberApi {
             pending.cancel(true);
             Thread.currentThread().interrupt();
             throw unreachable("interrupted", e);
+        } finally {
+            deadline.record(Duration.ofNanos(System.nanoTime() - startNanos));
         }
     }
 
@@ -206,8 +210,7 @@ public final class MemberApi {
         HttpRequest.Builder builder =
                 client.getHttpClient()
                         .newHttpRequestBuilder()
-                        .uri((base.endsWith("/") ? base : base + "/") + path)
-                        .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                        .uri((base.endsWith("/") ? base : base + "/") + path);
         builder.setHeader("Accept", accept);
         String content = body == null ? null : YamlSafeJson.of(body);
         return builder.method(method, contentType, content);

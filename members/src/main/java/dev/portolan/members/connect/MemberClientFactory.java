@@ -40,9 +40,6 @@ public final class MemberClientFactory implements MemberClients {
     private static final Logger LOG = LoggerFactory.getLogger(MemberClientFactory.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The read idle timeout of a connection, as a multiple of the request timeout. */
-    private static final int IDLE_TIMEOUT_FACTOR = 3;
-
     private static final int EVENT_LOOPS = 2;
 
     private final KubernetesSerialization serialization = new DocumentSerialization();
@@ -110,7 +107,7 @@ public final class MemberClientFactory implements MemberClients {
     }
 
     KubernetesClient open(KubernetesClientSettings settings, long budgetBytes) {
-        int silenceSeconds = (int) requestTimeout.multipliedBy(IDLE_TIMEOUT_FACTOR).toSeconds();
+        int silenceSeconds = (int) RequestDeadline.longest(requestTimeout).toSeconds();
         settings.configureTransport(http ->
                 http.setProtocolVersion(HttpVersion.HTTP_2)
                         .setUseAlpn(true)

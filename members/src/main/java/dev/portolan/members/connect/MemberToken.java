@@ -3,6 +3,7 @@ package dev.portolan.members.connect;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
@@ -14,10 +15,11 @@ import java.util.Map;
  * An expiring token of the ServiceAccount {@code portolan-system/portolan}, with which the control
  * cluster authenticates to a member cluster.
  *
+ * @param issued the time of the request, on the requester's clock
  * @param renewAfter the end of the first third of the token's lifetime, which the member may have
  *     shortened
  */
-public record MemberToken(String value, Instant renewAfter) {
+public record MemberToken(String value, Instant issued, Instant renewAfter) {
     /** The key of the token in a member's Secret. */
     public static final String TOKEN_KEY = "token";
 
@@ -25,7 +27,10 @@ public record MemberToken(String value, Instant renewAfter) {
     public static final String CA_CERTIFICATE_KEY = "ca.crt";
 
     /** The key of {@link #renewAfter}; the leader renews only tokens whose Secret has it. */
-    public static final String RENEW_AFTER_KEY = "renew-after";
+    private static final String RENEW_AFTER_KEY = "renew-after";
+
+    private static final String ISSUED_KEY = "issued";
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private static final String PATH =
             "api/v1/namespaces/portolan-system/serviceaccounts/portolan/token";
@@ -48,12 +53,33 @@ public record MemberToken(String value, Instant renewAfter) {
         long grantedSeconds =
                 response.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());
         return new MemberToken(
-                token, now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
+                token,
+                now,
+                now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
     }
 
     /** Returns the Secret data for a member in push mode. */
     public Map<String, String> secretValues() {
-        return Map.of(TOKEN_KEY, value, RENEW_AFTER_KEY, renewAfter.toString());
+        return Map.of(
+                TOKEN_KEY,
+                value,
+                ISSUED_KEY,
+                issued.toString(),
+                RENEW_AFTER_KEY,
+                renewAfter.toString());
+    }
+
+    /** Returns true if a Secret has a token that the leader must renew now. */
+    static boolean isDue(SecretData secret, Instant now) {
+        Instant issued = secret.value(ISSUED_KEY).map(Instant::parse).orElse(now);
+        return secret.value(RENEW_AFTER_KEY)
+                .filter(renewAfter -> isDue(issued, Instant.parse(renewAfter), now))
+                .isPresent();
+    }
+
+    /** A token from a clock that was ahead is due too: it may expire before its date of renewal. */
+    public static boolean isDue(Instant issued, Instant renewAfter, Instant now) {
+        return now.isAfter(renewAfter) || now.plus(CLOCK_SKEW).isBefore(issued);
     }
 
     @Override

@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +105,8 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
                     .credentialsRef()
                     .flatMap(reference -> store.getLocal(reference.key()))
                     .filter(secret -> !ExternalCredentials.isReference(secret.content()))
-                    .filter(this::isDue)
+                    .filter(secret ->
+                            MemberToken.isDue(new SecretData(secret.content()), clock.instant()))
                     .ifPresent(secret -> renew(secret, connection));
             return true;
         } catch (RuntimeException e) {
@@ -121,14 +121,6 @@ public final class TokenRenewal implements Reconciler<ResourceKey> {
                     e.getMessage() + "; if this lasts, run `portolan join` again");
             return false;
         }
-    }
-
-    private boolean isDue(StoredObject secret) {
-        return new SecretData(secret.content())
-                .value(MemberToken.RENEW_AFTER_KEY)
-                .map(Instant::parse)
-                .filter(clock.instant()::isAfter)
-                .isPresent();
     }
 
     private void renew(StoredObject secret, MemberConnection connection) {

@@ -82,13 +82,9 @@ public final class GatewayAgent implements AutoCloseable {
         podWatches = new MemberWatches(connection, new FleetCacheUsage());
     }
 
-    /**
-     * Runs until the thread is interrupted.
-     *
-     * @throws MemberException if the API server does not answer at the start
-     */
+    /** Runs until the thread is interrupted. It survives failures of the API server. */
     public void run() throws InterruptedException {
-        var _ = connection.discover();
+        awaitDiscovery();
         while (true) {
             Stream.of(watches, podWatches)
                     .filter(caches -> caches.hasOverflowed() || caches.budget().shouldRelist())
@@ -110,6 +106,20 @@ public final class GatewayAgent implements AutoCloseable {
             if (changes.tryAcquire(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 Thread.sleep(BATCH_DELAY);
                 changes.drainPermits();
+            }
+        }
+    }
+
+    private void awaitDiscovery() throws InterruptedException {
+        var failures = new FailureLog(LOG, "gateway-discovery");
+        for (long delayMillis = 100; ; delayMillis = Math.min(2 * delayMillis, 5_000)) {
+            try {
+                var _ = connection.discover();
+                failures.succeeded();
+                return;
+            } catch (MemberException e) {
+                failures.failed(e);
+                Thread.sleep(delayMillis);
             }
         }
     }

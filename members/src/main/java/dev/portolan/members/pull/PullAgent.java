@@ -2,6 +2,7 @@ package dev.portolan.members.pull;
 
 import dev.portolan.members.connect.FailureLog;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberToken;
 import dev.portolan.model.cluster.MemberException;
 
 import io.vertx.core.Vertx;
@@ -53,6 +54,7 @@ public final class PullAgent {
     private final InstantSource clock;
     private final FailureLog failures = new FailureLog(LOG, "control-connection");
     private AgentRegistration.@Nullable Registered registered;
+    private Instant attemptedAt = Instant.MIN;
     private volatile boolean connected;
 
     /**
@@ -128,7 +130,9 @@ public final class PullAgent {
     /** Registers or renews if it is due. A failed renewal keeps the credentials that still work. */
     private AgentIdentity ensureRegistered(URI node) throws IOException, InterruptedException {
         AgentRegistration.Registered current = registered;
-        if (current == null || clock.instant().isAfter(current.renewAfter())) {
+        if (current == null
+                || MemberToken.isDue(attemptedAt, current.renewAfter(), clock.instant())) {
+            attemptedAt = clock.instant();
             if (current != null) {
                 registered =
                         new AgentRegistration.Registered(

@@ -44,6 +44,8 @@ public record MemberService(Namespace namespace, Spec spec) {
      * @param externalName whether the Service is of type ExternalName, which cannot be exported
      * @param loadBalancerHosts the DNS names of a load balancer without IP addresses, which the
      *     leader resolves to {@code gatewayAddresses}
+     * @param placed whether the control cluster has placed the Service in the member, now or
+     *     earlier
      */
     @RecordBuilder
     public record Spec(
@@ -66,7 +68,8 @@ public record MemberService(Namespace namespace, Spec spec) {
             TrafficSettings traffic,
             boolean externalName,
             AllowedCallers allowedCallers,
-            List<String> loadBalancerHosts)
+            List<String> loadBalancerHosts,
+            boolean placed)
             implements MemberServiceSpecBuilder.With {
         public Spec {
             allowedCallers = allowedCallers == null ? AllowedCallers.ALL : allowedCallers;
@@ -104,7 +107,8 @@ public record MemberService(Namespace namespace, Spec spec) {
                     TrafficSettings.DEFAULT,
                     false,
                     AllowedCallers.ALL,
-                    List.of());
+                    List.of(),
+                    /* placed= */ false);
         }
 
         /**

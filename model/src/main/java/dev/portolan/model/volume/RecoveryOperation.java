@@ -202,6 +202,15 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                 document.namespace(), document.name(), document.read(Spec.class, "spec"), status);
     }
 
+    /**
+     * Returns true for a failover that has not ended. No limit may refuse one for other objects.
+     */
+    public static boolean isOpenFailover(ResourceType type, Document object) {
+        return type.equals(ResourceType.RECOVERY_OPERATIONS)
+                && object.text("spec", "type").equals(Type.Failover.name())
+                && !object.has("status", "completionTime");
+    }
+
     public ResourceKey key() {
         return new ResourceKey(ResourceType.RECOVERY_OPERATIONS, namespace, name);
     }

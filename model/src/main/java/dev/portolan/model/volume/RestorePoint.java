@@ -161,7 +161,8 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
             return chosen;
         }
 
-        private boolean accepts(RestorePoint point) {
+        /** Returns true if a point may be chosen. The newest such point is. */
+        public boolean accepts(RestorePoint point) {
             return asOf.filter(point.time()::isAfter).isEmpty()
                     && notBefore.filter(point.time()::isBefore).isEmpty()
                     && generation.orElse(point.generation()).equals(point.generation());
@@ -172,9 +173,9 @@ public record RestorePoint(Generation generation, Instant time, Optional<Source>
                             .orElseGet(() -> "generation " + generation.orElseThrow())
                     + notBefore
                             .map(time ->
-                                    " that is as new as the planned one of "
+                                    " and not before "
                                             + time
-                                            + ", which is no longer listed")
+                                            + " (notBefore); a planned one may no longer be listed")
                             .orElse("");
         }
     }

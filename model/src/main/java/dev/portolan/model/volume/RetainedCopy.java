@@ -3,6 +3,7 @@ package dev.portolan.model.volume;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -51,6 +52,7 @@ public record RetainedCopy(String name, Spec spec, Status status) {
      * @param points the generations, newest first
      * @param bytes the room that the copy takes on the node
      * @param keepUntil the end of the grace period, at which the agent deletes the copy
+     * @param grant the last one that the node was given; it proves that the member held the group
      */
     public record Status(
             ClusterName member,
@@ -58,7 +60,8 @@ public record RetainedCopy(String name, Spec spec, Status status) {
             String group,
             List<RestorePoint> points,
             long bytes,
-            Instant keepUntil) {
+            Instant keepUntil,
+            Optional<SignedGrant> grant) {
         public Status {
             if (member == null || group.isEmpty() || keepUntil == null) {
                 throw new IllegalArgumentException("member, group and keepUntil are required");
@@ -66,6 +69,27 @@ public record RetainedCopy(String name, Spec spec, Status status) {
             var _ = GroupName.parse(group);
             points = List.copyOf(points);
         }
+    }
+
+    /** The parts of a VolumeGroup's spec that {@link VolumeGroup.Spec#signature} covers. */
+    public record SignedGrant(Epoch epoch, Optional<ClusterName> primary, String signature) {
+        public SignedGrant {
+            epoch = epoch == null ? Epoch.NONE : epoch;
+        }
+
+        public static SignedGrant of(VolumeGroup.Spec spec) {
+            return new SignedGrant(spec.epoch(), spec.primary(), spec.signature());
+        }
+    }
+
+    /** Returns true if this federation has given the group to the member that reports the copy. */
+    public boolean isProven(FederationKey key) {
+        SignedGrant grant =
+                status.grant().orElse(new SignedGrant(Epoch.NONE, Optional.empty(), ""));
+        return key.verifies(
+                status.member(),
+                VolumeGroup.grantOf(status.group(), grant.epoch(), grant.primary()),
+                grant.signature());
     }
 
     /**

@@ -32,8 +32,8 @@ public record VolumeBackup(String name, Status status) {
     public static final String KIND = "VolumeBackup";
 
     /**
-     * The RBAC verb on a ProtectedApplication that a restore of its backups into another namespace
-     * requires.
+     * The RBAC verb on a ProtectedApplication that a restore of its backups into another namespace,
+     * or a later one of the same name, requires.
      */
     public static final String RESTORE_VERB = "restore";
 

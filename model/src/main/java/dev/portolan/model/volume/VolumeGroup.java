@@ -103,8 +103,12 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
 
         /** Returns the fields that a member must not forge. */
         public List<?> grant() {
-            return List.of(group, epoch, primary.map(ClusterName::value).orElse(""));
+            return grantOf(group, epoch, primary);
         }
+    }
+
+    static List<?> grantOf(String group, Epoch epoch, Optional<ClusterName> primary) {
+        return List.of(group, epoch, primary.map(ClusterName::value).orElse(""));
     }
 
     /**

@@ -230,7 +230,8 @@ class ExportConflictsTest {
                 TrafficSettings.DEFAULT,
                 false,
                 AllowedCallers.ALL,
-                List.of());
+                List.of(),
+                /* placed= */ false);
     }
 
     private static MemberService.Spec exportedAt(

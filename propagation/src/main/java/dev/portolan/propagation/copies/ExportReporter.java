@@ -1,5 +1,7 @@
 package dev.portolan.propagation.copies;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.connect.MemberConnection;
@@ -11,10 +13,13 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.apply.CopyKey;
 import dev.portolan.propagation.desired.FederationChange;
+import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ExportConditions;
+import dev.portolan.propagation.imports.ExportConditions.ServiceState;
 import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
+import dev.portolan.propagation.report.ExporterRule;
 
 import java.util.List;
 import java.util.Optional;
@@ -39,14 +44,15 @@ public record ExportReporter(
     }
 
     private Stream<CopyKey> affectedBy(FederationChange change) {
-        if (change.services().isEmpty() && !change.isFirst()) {
+        Set<ServiceRef> services = Sets.union(change.services(), ExporterRule.affectedBy(change));
+        if (services.isEmpty() && !change.isFirst()) {
             return Stream.empty();
         }
         return leader.views().all().values().stream()
                 .flatMap(view ->
                         change.isFirst()
                                 ? exportsAmong(view, view.localObjects().keySet(), Set.of())
-                                : exportsAmong(view, Set.of(), change.services()));
+                                : exportsAmong(view, Set.of(), services));
     }
 
     private static Stream<CopyKey> affectedBy(ViewChange change) {
@@ -75,22 +81,30 @@ public record ExportReporter(
             return ReconcileResult.DONE;
         }
         var service = new ServiceRef(key.object().namespace(), key.object().name());
-        var source =
-                new ExportConditions.ExportSource(
-                        Optional.of(key.member()),
-                        Optional.ofNullable(view.services().get(service))
-                                .map(local -> ExportConditions.ServiceState.of(local.spec()))
-                                .orElse(ExportConditions.ServiceState.MISSING));
         leader.feed()
                 .current()
                 .flatMap(snapshot ->
                         ExportConditions.next(
                                 export,
-                                source,
+                                sourceOf(view, service, snapshot),
                                 snapshot.services().exported().find(service),
                                 leader.clock().instant()))
                 .ifPresent(changed ->
                         connections.apply(key.member()).applyStatus(key.object(), changed));
         return ReconcileResult.DONE;
+    }
+
+    private static ExportConditions.ExportSource sourceOf(
+            MemberView view, ServiceRef service, FederationSnapshot snapshot) {
+        ServiceState state =
+                Optional.ofNullable(view.services().get(service))
+                        .map(local -> ServiceState.of(local.spec()))
+                        .orElse(ServiceState.MISSING);
+        boolean isRefused =
+                state == ServiceState.EXPORTABLE
+                        && ExporterRule.decide(snapshot, service, view.member())
+                                == ExporterRule.REFUSED;
+        return new ExportConditions.ExportSource(
+                Optional.of(view.member()), isRefused ? ServiceState.REFUSED : state);
     }
 }

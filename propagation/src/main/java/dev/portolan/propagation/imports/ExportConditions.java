@@ -35,6 +35,8 @@ public final class ExportConditions {
     public enum ServiceState {
         MISSING,
         EXTERNAL_NAME,
+        /** The control cluster manages the service, and has not given it to this member. */
+        REFUSED,
         EXPORTABLE;
 
         public static ServiceState of(MemberService.Spec report) {
@@ -111,6 +113,13 @@ public final class ExportConditions {
         Optional<String> invalidCallers = AllowedCallers.problemIn(export);
         if (invalidCallers.isPresent()) {
             return Condition.of("Valid", false, "InvalidCallers", invalidCallers.get(), now);
+        }
+        if (source.service() == ServiceState.REFUSED) {
+            String message =
+                    "the control cluster manages this service; place it in this member, or name the"
+                        + " member in the annotation portolan.dev/exporters of the ServiceExport"
+                        + " there";
+            return Condition.of("Valid", false, "NotAnExporter", message, now);
         }
         if (contributedTo.isPresent() || source.service() == ServiceState.EXPORTABLE) {
             List<String> ignoredMetadata = ExportedMetadata.rejectedEntries(export);

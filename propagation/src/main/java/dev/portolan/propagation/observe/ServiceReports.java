@@ -139,7 +139,8 @@ final class ServiceReports {
                         service.read(TrafficSettings.class, "spec"),
                         service.text("spec", "type").equals("ExternalName"),
                         settings.callers(),
-                        LoadBalancerAddresses.of(service).hosts()));
+                        LoadBalancerAddresses.of(service).hosts(),
+                        /* placed= */ false));
     }
 
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {

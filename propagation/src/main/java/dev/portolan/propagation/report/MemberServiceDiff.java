@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Computes the write that updates one stored MemberService from the leader's observations. A
@@ -38,6 +39,7 @@ final class MemberServiceDiff {
 
     /**
      * @param members all current members; the MemberServices of other clusters are deleted
+     * @param admit returns the part of a member's report that counts
      * @param isDrained whether a failed rollout drains the service in its member
      */
     static Optional<Change> next(
@@ -45,11 +47,13 @@ final class MemberServiceDiff {
             Optional<StoredObject> stored,
             Map<ClusterName, MemberView> views,
             Set<ClusterName> members,
+            Function<MemberService, Optional<MemberService>> admit,
             boolean isDrained,
             Instant now) {
         Optional<MemberService> before = stored.flatMap(MemberServiceDiff::read);
         Optional<MemberService> reported =
                 reported(key, views, members)
+                        .flatMap(admit)
                         .map(service ->
                                 isDrained
                                         ? new MemberService(

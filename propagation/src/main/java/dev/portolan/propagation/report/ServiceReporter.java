@@ -1,8 +1,11 @@
 package dev.portolan.propagation.report;
 
+import com.google.common.collect.Sets;
+
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.DocumentException;
@@ -84,6 +87,23 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
                             .filter(report -> RouteReference.reportedBy(report).isPresent())
                             .forEach(enqueue);
                 });
+        Set<ServiceRef> reassigned = ExporterRule.affectedBy(change);
+        boolean changesAll =
+                change.objects().contains(ControlState.KEY)
+                        && change.changes(snapshot -> snapshot.intents().control().isStale());
+        if (changesAll || !reassigned.isEmpty()) {
+            leader.views()
+                    .all()
+                    .forEach((member, view) -> {
+                        Set<ServiceRef> reported = view.services().keySet();
+                        keysOf(
+                                        member,
+                                        changesAll
+                                                ? reported
+                                                : Sets.intersection(reassigned, reported))
+                                .forEach(enqueue);
+                    });
+        }
         Set<ClusterName> joinedOrLeft =
                 PersistentSet.changedElements(
                         change.before().members().keySet(), change.after().members().keySet());
@@ -139,6 +159,15 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
                         stored,
                         leader.views().all(),
                         snapshot.members().keySet(),
+                        report ->
+                                ExporterRule.decide(
+                                                snapshot,
+                                                new ServiceRef(
+                                                        report.namespace(),
+                                                        report.spec().service()),
+                                                report.spec().cluster(),
+                                                stored.flatMap(MemberServiceDiff::read))
+                                        .apply(report),
                         Stream.concat(
                                         Stream.of(key),
                                         routeReport.stream()

@@ -126,7 +126,8 @@ final class ExportFixture {
                         traffic,
                         false,
                         callers,
-                        List.of());
+                        List.of(),
+                        /* placed= */ false);
         services.add(
                 new MergedExport.ReportedService(
                         new Revision(services.size() + 1),

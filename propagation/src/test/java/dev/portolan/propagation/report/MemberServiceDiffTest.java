@@ -153,7 +153,8 @@ class MemberServiceDiffTest {
             Map<ClusterName, MemberView> views,
             Set<ClusterName> members,
             Instant now) {
-        return MemberServiceDiff.next(WEB, stored.stream().findAny(), views, members, false, now)
+        return MemberServiceDiff.next(
+                        WEB, stored.stream().findAny(), views, members, Optional::of, false, now)
                 .map(MemberServiceDiff.Change::write)
                 .stream()
                 .toList();

@@ -6,6 +6,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.MoverSettings;
 import dev.portolan.model.volume.Obstacle;
+import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.VolumeGroup;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -64,7 +66,7 @@ final class GroupAgent {
     private volatile long pruneAfterNanos;
 
     /** Guarded by the lock. */
-    private String storedGracePeriod = "";
+    private List<?> remembered = List.of();
 
     /** Written under the lock. */
     private volatile boolean closed;
@@ -217,18 +219,20 @@ final class GroupAgent {
                         .applySpec(volumeGroup.spec())
                         .withStepDownIfUnwritten(volumeGroup.spec(), self));
         pods.followHooks(volumeGroup.spec());
-        storeGracePeriod(volumeGroup.spec().mover());
+        rememberForRetention(volumeGroup.spec());
         return engineOf(volumeGroup).runNextAction(volumeGroup);
     }
 
-    private void storeGracePeriod(MoverSettings mover) {
+    private void rememberForRetention(VolumeGroup.Spec spec) {
+        MoverSettings mover = spec.mover();
         // The generations of mirrored storage only describe its volumes, so nobody could restore
         // them.
         String gracePeriod =
                 mover.externalStorage().isPresent() ? "0s" : mover.retention().gracePeriod();
-        if (!gracePeriod.equals(storedGracePeriod)) {
-            RetainedStores.rememberGracePeriod(directory, gracePeriod);
-            storedGracePeriod = gracePeriod;
+        var grant = RetainedCopy.SignedGrant.of(spec);
+        if (!List.of(gracePeriod, grant).equals(remembered)) {
+            RetainedStores.remember(directory, gracePeriod, grant);
+            remembered = List.of(gracePeriod, grant);
         }
     }
 

@@ -315,9 +315,9 @@ final class GroupBackups {
         prune(repository, rule);
     }
 
-    /** Leaves everything while a restore reads a backup. */
+    /** Leaves everything while a restore reads a backup, and while the clock is in doubt. */
     private void prune(BackupRepository repository, BackupRule rule) throws IOException {
-        if (spec.flatMap(VolumeGroup.Spec::rollback).isEmpty()) {
+        if (spec.flatMap(VolumeGroup.Spec::rollback).isEmpty() && !environment.ages().hasJumped()) {
             repository.prune(rule.retention(), report.get().last());
         }
     }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 /**
  * The collaborators and settings that all volume groups of one agent share.
  *
+ * @param ages the clock for everything that expires
  * @param receiverPort the port at which peers send snapshots
  * @param witnessPort the port at which peers ask for votes
  */
@@ -22,6 +23,7 @@ record GroupEnvironment(
         MemberWriteGate gate,
         VolumeAgentOptions options,
         StoreBudget budget,
+        RetentionClock ages,
         int receiverPort,
         int witnessPort) {
     String node() {

@@ -378,7 +378,12 @@ final class NodeGroups implements AutoCloseable {
 
     private GenerationStore store(GroupName name) {
         return stores.computeIfAbsent(
-                name, _ -> new GenerationStore(name, directory(name), environment.budget()));
+                name,
+                _ -> {
+                    var store = new GenerationStore(name, directory(name), environment.budget());
+                    store.distrustTimesAfter(environment.ages()::horizon);
+                    return store;
+                });
     }
 
     private Path directory(GroupName name) {

@@ -59,6 +59,7 @@ final class RetainedStores {
     private static final String DIRECTORY = "retained";
     private static final String MARKER = "retained.json";
     private static final String GRACE_PERIOD = "grace-period";
+    private static final String GRANT = "grant.json";
     private static final int MAX_NAME_PREFIX = 40;
     private static final Duration MIN_HANDOVER_TIME = Duration.ofDays(1);
 
@@ -109,13 +110,25 @@ final class RetainedStores {
         api = environment.api();
     }
 
-    /** Stores a group's grace period, which is needed when its spec is gone. */
-    static void rememberGracePeriod(Path directory, String gracePeriod) {
+    /** Stores the parts of a group's spec that are needed when the spec is gone. */
+    static void remember(Path directory, String gracePeriod, RetainedCopy.SignedGrant grant) {
         try {
+            DurableFileOps.replaceAtomically(
+                    directory.resolve(GRANT), Json.document(grant).toBytes());
             DurableFileOps.replaceAtomically(
                     directory.resolve(GRACE_PERIOD), gracePeriod.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new ReplicationException("cannot write to " + directory, e);
+        }
+    }
+
+    private static Optional<RetainedCopy.SignedGrant> grant(Path directory) {
+        try {
+            return Optional.of(
+                    Document.parse(Files.readAllBytes(directory.resolve(GRANT)))
+                            .read(RetainedCopy.SignedGrant.class));
+        } catch (IOException | DocumentException e) {
+            return Optional.empty(); // The node has not seen a spec of the group.
         }
     }
 
@@ -182,7 +195,8 @@ final class RetainedStores {
                         group.toString(),
                         listedPoints(store),
                         store.storedBytes(),
-                        environment.now().plus(keep).truncatedTo(ChronoUnit.SECONDS));
+                        environment.ages().latest().plus(keep).truncatedTo(ChronoUnit.SECONDS),
+                        grant(directory));
         String prefix = (group.namespace() + "-" + group.application()).replace('.', '-');
         String name =
                 prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
@@ -312,7 +326,7 @@ final class RetainedStores {
 
     /** Purges, sends and publishes the stores, and deletes the objects of those that are gone. */
     void poll() {
-        Instant now = environment.now();
+        Instant now = environment.ages().earliest();
         for (Entry entry : entries.values()) {
             RetainedCopy.Status copy = entry.marker().copy();
             if (entry.handedOver().get() || copy.points().isEmpty()) {
@@ -350,7 +364,10 @@ final class RetainedStores {
         } else if (host.isPresent()) {
             start(entry, store -> handOver(entry, store, host.get()));
         }
-        if (object.isEmpty() && (host.isEmpty() || entry.transfer().keepsFailing())) {
+        // The control cluster would delete the object of an overdue copy again.
+        if (object.isEmpty()
+                && environment.now().isBefore(entry.marker().copy().keepUntil())
+                && (host.isEmpty() || entry.transfer().keepsFailing())) {
             api.createRetainedCopy(
                     new RetainedCopy(
                             entry.marker().name(), RetainedCopy.Spec.NONE, entry.marker().copy()));

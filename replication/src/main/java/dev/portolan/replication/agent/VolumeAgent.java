@@ -103,6 +103,7 @@ public final class VolumeAgent implements AutoCloseable {
         dataStops.push(WitnessServer.start(votes, options.tls(), ports.member()::find)::close);
         ServerSocket transfers = network.listen();
         StoreBudget budget = StoreBudget.of(dataDirectory);
+        var ages = new RetentionClock(ports.clock(), dataDirectory);
         var groups =
                 new NodeGroups(
                         new GroupEnvironment(
@@ -111,6 +112,7 @@ public final class VolumeAgent implements AutoCloseable {
                                 gate,
                                 options,
                                 budget,
+                                ages,
                                 network.advertisedPort(transfers),
                                 network.advertisedPort(votes)),
                         dataDirectory);
@@ -129,6 +131,7 @@ public final class VolumeAgent implements AutoCloseable {
                         "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
         dataStops.push(loops::close);
         loops.repeat("poll", groups::poll);
+        loops.every("clock", Duration.ofMinutes(1), ages::saveIfDue);
         loops.every("retained", options.pollInterval(), groups.retained()::poll);
         loops.every(
                 "orphaned-divergences",

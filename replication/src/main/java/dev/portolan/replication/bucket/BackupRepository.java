@@ -43,16 +43,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * The backups in one folder of a location: those of a volume group, or of the control cluster. A
- * backup is the object {@code index/FOLDER/TIME-NUMBER}, and the objects in {@code data/FOLDER/}
- * that it names. The index is written last and deleted first, and no object ever changes.
+ * backup is the object {@code index/FOLDER/TIME-NUMBER-TAG}, and the objects in {@code
+ * data/FOLDER/} that it names. The index is written last and deleted first, and no object ever
+ * changes. The tag is an HMAC under the folder's key, so a list alone shows which indexes are real.
  *
  * <p>An instance serves one piece of work, and lists the data objects once. {@link #read} and
  * {@link #write} are thread-safe.
@@ -68,9 +72,10 @@ public final class BackupRepository implements AutoCloseable {
     public static final int PART_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
-    private static final Pattern GROUP_INDEX =
+    private static final Pattern INDEX = Pattern.compile(INDEXES + "(.+)/([^/]+)-[0-9a-f]{32}");
+    private static final Pattern GROUP_FOLDER =
             Pattern.compile(
-                    "^index/volumes/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?/[a-z0-9.-]{1,253}/[a-z0-9.-]{1,70})/[^/]+$");
+                    "^volumes/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?/[a-z0-9.-]{1,253}/[a-z0-9.-]{1,70})$");
     private static final int MAX_OBJECT_BYTES = 2 * PART_BYTES;
 
     /** The age from which an object without an index belongs to no upload in progress. */
@@ -152,9 +157,62 @@ public final class BackupRepository implements AutoCloseable {
         return "volumes/" + group;
     }
 
-    /** Returns the volume group to which an index belongs, if it is one of a group. */
-    public static Optional<String> groupOf(ObjectStore.Item index) {
-        return GROUP_INDEX.matcher(index.key()).results().map(match -> match.group(1)).findFirst();
+    /**
+     * The objects below {@link #INDEXES}, by what their names prove.
+     *
+     * @param backups by folder, newest first
+     * @param unknown the keys that no holder of the folder's key has named
+     */
+    public record Indexes(Map<String, List<Entry>> backups, List<String> unknown) {
+        /**
+         * @param keys returns the access with the key of a folder
+         */
+        public static Indexes of(
+                List<ObjectStore.Item> listed, Function<String, BucketAccess> keys) {
+            Map<String, ObjectStore.Item> byKey = Maps.uniqueIndex(listed, ObjectStore.Item::key);
+            Map<String, List<Entry>> backups = new TreeMap<>();
+            List<String> unknown = new ArrayList<>();
+            for (ObjectStore.Item item : listed) {
+                // The lock of a mark may outlast its index.
+                boolean isMark = item.key().endsWith(DAMAGED_SUFFIX);
+                String key =
+                        isMark ? item.key().substring(0, item.key().lastIndexOf('.')) : item.key();
+                Matcher parts = INDEX.matcher(key);
+                RestorePoint point =
+                        parts.matches()
+                                ? VolumeBackup.parseObjectName(parts.group(2)).orElse(null)
+                                : null;
+                if (point == null
+                        || !key.equals(
+                                indexKey(keys.apply(parts.group(1)), parts.group(1), point))) {
+                    unknown.add(item.key());
+                } else if (!isMark) {
+                    backups.computeIfAbsent(parts.group(1), _ -> new ArrayList<>())
+                            .add(
+                                    new Entry(
+                                            point,
+                                            item,
+                                            Optional.ofNullable(byKey.get(key + DAMAGED_SUFFIX))));
+                }
+            }
+            unknown.removeIf(key -> key.endsWith("/")); // Some servers list folders.
+            backups.values()
+                    .forEach(entries ->
+                            entries.sort(
+                                    Comparator.comparing((Entry entry) -> entry.point().time())
+                                            .reversed()));
+            return new Indexes(backups, unknown);
+        }
+    }
+
+    private static String indexKey(BucketAccess access, String folder, RestorePoint point) {
+        String name = INDEXES + folder + "/" + VolumeBackup.objectName(point);
+        return name + "-" + access.derive(name).substring(0, 32);
+    }
+
+    /** Returns the volume group whose folder this is, if any. */
+    public static Optional<String> groupOf(String folder) {
+        return GROUP_FOLDER.matcher(folder).results().map(match -> match.group(1)).findFirst();
     }
 
     /** Limits the average rate of later uploads. Zero means no limit. */
@@ -167,26 +225,15 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Returns the backups, newest first. */
     public List<Entry> backups() throws IOException {
-        Map<String, ObjectStore.Item> items =
-                Maps.uniqueIndex(store.list(INDEXES + folder + "/"), ObjectStore.Item::key);
-        return items.values().stream()
-                .flatMap(item ->
-                        VolumeBackup.parseObjectName(item.name())
-                                .map(point ->
-                                        new Entry(
-                                                point,
-                                                item,
-                                                Optional.ofNullable(
-                                                        items.get(item.key() + DAMAGED_SUFFIX))))
-                                .stream())
-                .sorted(Comparator.comparing((Entry entry) -> entry.point().time()).reversed())
-                .toList();
+        return Indexes.of(store.list(INDEXES + folder + "/"), _ -> access)
+                .backups()
+                .getOrDefault(folder, List.of());
     }
 
     /** Returns the backup with this {@linkplain VolumeBackup#objectName name}. */
     public Entry require(String name) throws IOException {
         return backups().stream()
-                .filter(entry -> entry.item().name().equals(name))
+                .filter(entry -> VolumeBackup.objectName(entry.point()).equals(name))
                 .findFirst()
                 .orElseThrow(() -> missing(INDEXES + folder + "/" + name));
     }
@@ -316,7 +363,7 @@ public final class BackupRepository implements AutoCloseable {
             transfers.awaitAll();
         }
         put(
-                INDEXES + folder + "/" + VolumeBackup.objectName(point),
+                indexKey(access, folder, point),
                 out -> out.write(Json.mapper().writeValueAsBytes(index)));
     }
 

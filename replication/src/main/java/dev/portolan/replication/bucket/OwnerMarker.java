@@ -10,11 +10,9 @@ import dev.portolan.model.volume.BackupProblem;
 import dev.portolan.model.volume.BucketAccess;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,7 +23,7 @@ import java.util.Optional;
  */
 public record OwnerMarker(int format, String federation, String keyCheck) {
     private static final String KEY = "owner.json";
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
     private static final int MAX_BYTES = 4096;
 
     /**
@@ -47,7 +45,7 @@ public record OwnerMarker(int format, String federation, String keyCheck) {
             Path file = files.createScratchFile();
             Optional<OwnerMarker> marker = read(store, file);
             if (marker.isEmpty()) {
-                checkKeyOnAnyBackup(store, access, files.createScratchFile());
+                checkKeyOnAnyBackup(store, access);
                 if (writer.isEmpty()) {
                     return;
                 }
@@ -112,36 +110,13 @@ public record OwnerMarker(int format, String federation, String keyCheck) {
         }
     }
 
-    /**
-     * Without a marker, the backups themselves show whether the key is theirs. A few are tried,
-     * since one may be damaged.
-     */
-    private static void checkKeyOnAnyBackup(ObjectStore store, BucketAccess access, Path file)
+    /** Without a marker, the backups themselves show whether the key is theirs. */
+    private static void checkKeyOnAnyBackup(ObjectStore store, BucketAccess access)
             throws IOException {
-        List<ObjectStore.Item> indexes =
-                store.list(BackupRepository.INDEXES).stream()
-                        .filter(item ->
-                                item.bytes() <= BackupRepository.PART_BYTES
-                                        && item.key().lastIndexOf('/')
-                                                > BackupRepository.INDEXES.length())
-                        .limit(8)
-                        .toList();
-        for (ObjectStore.Item index : indexes) {
-            String folder =
-                    index.key()
-                            .substring(
-                                    BackupRepository.INDEXES.length(),
-                                    index.key().lastIndexOf('/'));
-            store.get(index, file);
-            try (InputStream in =
-                    new ObjectCipher(access.forFolder(folder)).decrypt(index.key(), file)) {
-                var _ = in.read();
-                return;
-            } catch (BucketException _) {
-                // The next one may tell.
-            }
-        }
-        if (!indexes.isEmpty()) {
+        var indexes =
+                BackupRepository.Indexes.of(
+                        store.list(BackupRepository.INDEXES), access::forFolder);
+        if (indexes.backups().isEmpty() && !indexes.unknown().isEmpty()) {
             throw wrongKey(access);
         }
     }

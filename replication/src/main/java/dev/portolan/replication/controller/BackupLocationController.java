@@ -3,6 +3,7 @@ package dev.portolan.replication.controller;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Informer;
@@ -13,6 +14,7 @@ import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -33,6 +35,7 @@ import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.backup.ControlArchives;
 import dev.portolan.replication.bucket.BackupRepository;
+import dev.portolan.replication.bucket.BackupRepository.Indexes;
 import dev.portolan.replication.bucket.BucketException;
 import dev.portolan.replication.bucket.ObjectStore;
 import dev.portolan.replication.bucket.OwnerMarker;
@@ -66,6 +69,7 @@ import java.util.stream.Stream;
 public final class BackupLocationController implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupLocationController.class);
     private static final String CONTROL_BACKED_UP = "ControlClusterBackedUp";
+    private static final String AUTHENTIC = "Authentic";
     private static final Duration RESYNC = Duration.ofMinutes(5);
     private static final Duration RETRY = Duration.ofSeconds(10);
 
@@ -165,7 +169,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         return stored.map(this::reconcileLocation)
                 .orElseGet(() ->
                         ReconcileResult.write(
-                                changes(key.name(), byLocation.get(key.name()), List.of())));
+                                changes(key.name(), byLocation.get(key.name()), Map.of())));
     }
 
     private ReconcileResult listBackupsOf(ProtectedApplication application) {
@@ -191,10 +195,12 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                     changes(
                             location,
                             known,
-                            bucket.list(
-                                    BackupRepository.INDEXES
-                                            + BackupRepository.folderOf(application.qualifiedName())
-                                            + "/")));
+                            list(
+                                            bucket,
+                                            usable.access(),
+                                            BackupRepository.folderOf(application.qualifiedName())
+                                                    + "/")
+                                    .backups()));
         } catch (IOException e) {
             throw new ReplicationException("cannot list the backups", e);
         }
@@ -249,11 +255,15 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 delay = Comparators.min(RESYNC, Duration.between(now(), schedule.nextAfter(now())));
             }
             // This comes last, so that a list which is too long stops no backup.
-            List<Write> writes =
-                    changes(
-                            location.name(),
-                            known,
-                            bucket.list(BackupRepository.INDEXES + BackupRepository.folderOf("")));
+            Indexes volumes = list(bucket, access, BackupRepository.folderOf(""));
+            List<Write> writes = changes(location.name(), known, volumes.backups());
+            status =
+                    with(
+                            status,
+                            authenticity(
+                                    access,
+                                    volumes,
+                                    list(bucket, access, BackupRepository.CONTROL + "/")));
             status =
                     with(
                             status,
@@ -272,6 +282,49 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         }
     }
 
+    private static Indexes list(ObjectStore bucket, BucketAccess access, String prefix)
+            throws IOException {
+        return Indexes.of(bucket.list(BackupRepository.INDEXES + prefix), access::forFolder);
+    }
+
+    /** The damage of a volume's backup is in the status of its application. */
+    private Condition authenticity(BucketAccess access, Indexes volumes, Indexes control) {
+        List<String> keys =
+                Streams.concat(
+                                control.unknown().stream(),
+                                control.backups().values().stream()
+                                        .flatMap(List::stream)
+                                        .filter(backup -> backup.damageMark().isPresent())
+                                        .map(backup -> backup.item().key()),
+                                volumes.unknown().stream())
+                        .toList();
+        return keys.isEmpty()
+                ? Condition.of(
+                        AUTHENTIC, true, "Authentic", "every index was written with the key", now())
+                : Condition.of(
+                        AUTHENTIC,
+                        false,
+                        "UnknownObjects",
+                        MessageText.abbreviate(
+                                "%d of the indexes in %s were not written with its key, and are ignored; find out who else writes there, and delete them. One is %s"
+                                        .formatted(keys.size(), access, keys.getFirst())),
+                        now());
+    }
+
+    /** Returns the time of the newest backup, unless its index was overwritten. */
+    private static Optional<Instant> lastIntact(BackupRepository repository, Instant now)
+            throws IOException {
+        Optional<BackupRepository.Entry> newest =
+                repository.backups().stream()
+                        .filter(backup -> !backup.point().time().isAfter(now))
+                        .findFirst();
+        if (newest.isPresent() && repository.intactIndex(newest.get()).isEmpty()) {
+            repository.markDamaged(newest.get());
+            return Optional.empty();
+        }
+        return newest.map(backup -> backup.point().time());
+    }
+
     private BackupLocation.Status backUpControlCluster(
             ObjectStore bucket,
             BucketAccess access,
@@ -288,11 +341,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                         scratch,
                         now,
                         () -> now().isBefore(now.plus(UPLOAD_TIMEOUT)))) {
-            last =
-                    repository.backups().stream()
-                            .map(backup -> backup.point().time())
-                            .filter(time -> !time.isAfter(now))
-                            .findFirst();
+            last = lastIntact(repository, now);
             boolean isDue = schedule.isDue(last, now);
             if (isDue) {
                 try {
@@ -386,24 +435,26 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
     }
 
     /**
-     * Returns the writes that make some of a location's VolumeBackups match a list of index
-     * objects.
+     * Returns the writes that make some of a location's VolumeBackups match the backups of their
+     * folders.
      */
     private List<Write> changes(
-            String location, List<Listed> known, List<ObjectStore.Item> indexes) {
+            String location,
+            List<Listed> known,
+            Map<String, List<BackupRepository.Entry>> backups) {
         Instant horizon =
                 now().plus(Duration.ofDays(1)); // Later names would push the real ones out.
         Map<String, List<RestorePoint>> points = new TreeMap<>();
-        for (ObjectStore.Item index : indexes) {
-            BackupRepository.groupOf(index)
-                    .filter(group -> points.size() < MAX_GROUPS || points.containsKey(group))
-                    .ifPresent(group ->
-                            VolumeBackup.parseObjectName(index.name())
-                                    .filter(point -> point.time().isBefore(horizon))
-                                    .ifPresent(point ->
-                                            points.computeIfAbsent(group, _ -> new ArrayList<>())
-                                                    .addFirst(point)));
-        }
+        backups.forEach((folder, entries) -> {
+            List<RestorePoint> found =
+                    entries.stream()
+                            .map(BackupRepository.Entry::point)
+                            .filter(point -> point.time().isBefore(horizon))
+                            .toList();
+            BackupRepository.groupOf(folder)
+                    .filter(_ -> points.size() < MAX_GROUPS && !found.isEmpty())
+                    .ifPresent(group -> points.put(group, found));
+        });
         Map<ResourceKey, Listed> unseen =
                 new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
         List<Write> writes = new ArrayList<>();

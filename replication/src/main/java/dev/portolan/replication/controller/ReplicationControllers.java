@@ -144,6 +144,10 @@ public final class ReplicationControllers {
                         Controller.Concurrency.PER_NAMESPACE,
                         _ -> new DrillScheduler(ports)),
                 Controller.of(
+                        "operation-sweep",
+                        Controller.Concurrency.PER_NAMESPACE,
+                        _ -> new OperationSweeper(ports)),
+                Controller.of(
                                 "drill-sweep",
                                 PER_KEY,
                                 term -> new DrillSweeper(ports, options, term))

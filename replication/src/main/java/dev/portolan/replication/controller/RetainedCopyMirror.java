@@ -4,10 +4,12 @@ import dev.portolan.controller.Informer;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -57,6 +60,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private final ApplicationViewReader reader;
     private final Duration interval;
     private final Term term;
+    private final Set<ClusterName> withUnproven = ConcurrentHashMap.newKeySet();
 
     private final Informer<RetainedCopy> mirrored =
             new Informer<>(object -> Optional.of(RetainedCopy.read(object.content())));
@@ -113,7 +117,8 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private boolean isAtRest(ClusterName member, List<RetainedCopy> known) {
         return members.cached(member, ResourceType.RETAINED_COPIES)
                         .filter(cache ->
-                                Set.copyOf(read(cache.values(), member)).equals(Set.copyOf(known)))
+                                Set.copyOf(proven(member, read(cache.values(), member)))
+                                        .equals(Set.copyOf(known)))
                         .isPresent()
                 && known.stream().noneMatch(this::isAbandoned)
                 && known.stream()
@@ -129,6 +134,29 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                 .toList();
     }
 
+    /** A restore would believe the dates of a copy, so any member could supply the newest. */
+    private List<RetainedCopy> proven(ClusterName member, List<RetainedCopy> copies) {
+        var key = FederationKey.in(ports.store());
+        List<RetainedCopy> proven = copies.stream().filter(copy -> copy.isProven(key)).toList();
+        if (proven.size() == copies.size()) {
+            withUnproven.remove(member);
+        } else if (withUnproven.add(member)) {
+            String message =
+                    "%d of its RetainedCopies have no grant of this federation, and cannot be restored"
+                            .formatted(copies.size() - proven.size());
+            LOG.warn("event=retained-copies-ignored member={} reason=\"{}\"", member, message);
+            ports.get(MemberCluster.key(member))
+                    .ifPresent(stored ->
+                            ports.events()
+                                    .record(
+                                            stored,
+                                            EventSink.Severity.Warning,
+                                            "UnknownRetainedCopies",
+                                            message));
+        }
+        return proven;
+    }
+
     private boolean isAbandoned(RetainedCopy copy) {
         return copy.status().keepUntil().plus(ABANDONED_AFTER).isBefore(ports.clock().instant());
     }
@@ -141,7 +169,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                 members.list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of());
         Map<String, String> uids =
                 found.stream().collect(Collectors.toMap(Document::name, Document::uid));
-        for (RetainedCopy copy : withinLimit(read(found, member))) {
+        for (RetainedCopy copy : withinLimit(proven(member, read(found, member)))) {
             Optional<RetainedCopy> mirror = Optional.ofNullable(unseen.remove(copy.name()));
             var wanted =
                     new RetainedCopy.Spec(

@@ -1,5 +1,7 @@
 package dev.portolan.replication.generation;
 
+import com.google.common.collect.Comparators;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,12 +30,15 @@ record DataLoss(
      * Returns the newest and the largest losses within a period before the newest generation. Pure.
      *
      * @param generations newest first, like the result
+     * @param horizon stands in for a later time of the newest generation
      */
-    static List<DataLoss> find(List<GenerationManifest> generations, Duration period) {
+    static List<DataLoss> find(
+            List<GenerationManifest> generations, Duration period, Instant horizon) {
         if (generations.isEmpty()) {
             return List.of();
         }
-        Instant start = generations.getFirst().snapshotTime().minus(period);
+        Instant start =
+                Comparators.min(generations.getFirst().snapshotTime(), horizon).minus(period);
         List<DataLoss> losses = new ArrayList<>();
         GenerationManifest fullest = generations.getLast();
         GenerationManifest predecessor = fullest;

@@ -14,6 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +38,7 @@ final class GenerationCatalog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationCatalog.class);
     private static final String MANIFEST_SUFFIX = ".manifest";
     private static final String DAMAGED_PREFIX = "damaged-";
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
     private final GroupName group;
     private final Path root;
@@ -46,6 +51,7 @@ final class GenerationCatalog implements AutoCloseable {
 
     private volatile Optional<Retention> retention = Optional.empty();
     private volatile boolean pruningSuspended;
+    private volatile InstantSource horizon = () -> Instant.MAX;
     private volatile Generation spared = Generation.NONE;
 
     GenerationCatalog(GroupName group, Path root, NamespaceShares.Account disk) {
@@ -129,6 +135,10 @@ final class GenerationCatalog implements AutoCloseable {
         spared = number;
     }
 
+    void distrustTimesAfter(InstantSource newHorizon) {
+        horizon = newHorizon;
+    }
+
     void retain(Retention newRetention) {
         retention = Optional.of(newRetention);
     }
@@ -146,7 +156,8 @@ final class GenerationCatalog implements AutoCloseable {
     }
 
     synchronized List<DataLoss> losses() {
-        return DataLoss.find(all(), retention.orElse(Retention.DEFAULT).graceDuration());
+        return DataLoss.find(
+                all(), retention.orElse(Retention.DEFAULT).graceDuration(), horizon.instant());
     }
 
     /**
@@ -160,6 +171,13 @@ final class GenerationCatalog implements AutoCloseable {
         List<GenerationManifest> all = all();
         BitSet kept =
                 rules.get().select(all.stream().map(GenerationManifest::snapshotTime).toList());
+        // Generations with wrong dates would otherwise use up the days and hours of the rules.
+        List<GenerationManifest> plausible = withPlausibleTimes(all);
+        rules
+                .get()
+                .select(plausible.stream().map(GenerationManifest::snapshotTime).toList())
+                .stream()
+                .forEach(i -> kept.set(all.indexOf(plausible.get(i))));
         losses().stream().flatMap(DataLoss::generations).map(all::indexOf).forEach(kept::set);
         IntStream.range(0, all.size())
                 .filter(i -> all.get(i).id().number().compareTo(spared) <= 0)
@@ -178,6 +196,22 @@ final class GenerationCatalog implements AutoCloseable {
 
             LOG.warn("event=prune-failed group={} reason=\"{}\"", group, e.toString());
         }
+    }
+
+    /** Leaves out the generations that are dated in the future, or long before an earlier one. */
+    private List<GenerationManifest> withPlausibleTimes(List<GenerationManifest> all) {
+        Instant latest = horizon.instant();
+        List<GenerationManifest> plausible = new ArrayList<>();
+        for (GenerationManifest next : all.reversed()) {
+            if (!next.snapshotTime().isAfter(latest)
+                    && (plausible.isEmpty()
+                            || next.snapshotTime()
+                                    .plus(MAX_CLOCK_SKEW)
+                                    .isAfter(plausible.getLast().snapshotTime()))) {
+                plausible.add(next);
+            }
+        }
+        return plausible.reversed();
     }
 
     synchronized void dropDiverged(Epoch epoch, Generation floor) throws IOException {

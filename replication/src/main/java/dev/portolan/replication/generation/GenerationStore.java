@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +136,14 @@ public final class GenerationStore {
      */
     public void retain(Retention retention) {
         catalog.retain(retention);
+    }
+
+    /**
+     * Keeps snapshots that are dated after a moving horizon from making older ones expire. Their
+     * dates are from the primary's clock, which may have jumped.
+     */
+    public void distrustTimesAfter(InstantSource horizon) {
+        catalog.distrustTimesAfter(horizon);
     }
 
     /**

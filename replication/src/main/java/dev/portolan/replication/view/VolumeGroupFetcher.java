@@ -36,7 +36,11 @@ import java.util.concurrent.TimeoutException;
  * <p>A primary may depend on the control cluster's vote for its lease, above all when a replica has
  * just died. While it asks for votes, the other members therefore get only a tenth of the timeout.
  * A slower request continues in the background, and the member's previous response stands in for it
- * until the request ends or times out. Thread-safe for different groups.
+ * until the request ends or times out.
+ *
+ * <p>A member that has answered late gets twice that time for the next request, of which only the
+ * primary holds a round up for more than the timeout. One that does not answer gets no more than
+ * the timeout. Thread-safe for different groups.
  */
 final class VolumeGroupFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeGroupFetcher.class);
@@ -50,6 +54,10 @@ final class VolumeGroupFetcher {
     private final long timeoutNanos;
     private final Map<GroupName, Round> previousRounds = new ConcurrentHashMap<>();
     private final Map<GroupName, Absence> absences = new ConcurrentHashMap<>();
+
+    /** The time that the last answer took, if that was more than half of the timeout. */
+    private final Map<ClusterName, Long> slowAnswerNanos = new ConcurrentHashMap<>();
+
     private volatile long lastEvictionNanos;
 
     /**
@@ -62,7 +70,7 @@ final class VolumeGroupFetcher {
     /** The members that have answered without an object since a moment. */
     private record Absence(Set<ClusterName> members, long sinceNanos) {}
 
-    private record Request(Future<Optional<VolumeGroup>> response, long startNanos) {}
+    private record Request(Future<Optional<VolumeGroup>> response, long deadlineNanos) {}
 
     private record Round(
             Responses responses, Map<ClusterName, Request> unfinished, long endNanos) {}
@@ -97,17 +105,7 @@ final class VolumeGroupFetcher {
             }
         });
         for (ClusterName member : queried) {
-            requests.computeIfAbsent(
-                    member,
-                    _ ->
-                            new Request(
-                                    executor.submit(() ->
-                                            members.get(
-                                                            member,
-                                                            ApplicationViewReader.volumeGroupKey(
-                                                                    group))
-                                                    .map(object -> read(group, object))),
-                                    startNanos));
+            requests.computeIfAbsent(member, _ -> send(member, group, startNanos));
         }
         var responses = new Responses(new HashSet<>(), new HashMap<>());
         Map<ClusterName, Request> unfinished = new HashMap<>();
@@ -118,8 +116,11 @@ final class VolumeGroupFetcher {
                         .sorted(Comparator.comparing(name -> !primary.equals(Optional.of(name))))
                         .toList()) {
             Request request = Objects.requireNonNull(requests.get(member));
-            long deadline = request.startNanos() + timeoutNanos;
-            long patience = Math.min(deadline - startNanos, maxWaitNanos);
+            long deadline = request.deadlineNanos();
+            long patience =
+                    primary.equals(Optional.of(member))
+                            ? deadline - startNanos
+                            : Math.min(deadline - startNanos, maxWaitNanos);
             if (await(group, member, request, startNanos + patience, responses)) {
                 VolumeGroup object = responses.volumeGroups().get(member);
                 if (primary.equals(Optional.of(member))
@@ -137,7 +138,8 @@ final class VolumeGroupFetcher {
                 unfinished.put(member, request);
                 previous.ifPresent(round -> copy(member, round.responses(), responses));
             } else {
-                request.response().cancel(true);
+                // The request goes on until its connection ends it, and may show that the member is
+                // only slow.
                 LOG.debug("event=member-slow member={} group={}", member, group);
             }
         }
@@ -146,10 +148,34 @@ final class VolumeGroupFetcher {
         queried.forEach(absent::remove);
         absent.addAll(Sets.difference(responses.reachable(), responses.volumeGroups().keySet()));
         absences.put(group, new Absence(absent, known.sinceNanos()));
-        if (voteRequested) {
+        if (voteRequested || queried.stream().anyMatch(slowAnswerNanos::containsKey)) {
             previousRounds.put(group, new Round(responses, unfinished, ticker.read()));
         }
         return responses;
+    }
+
+    private Request send(ClusterName member, GroupName group, long startNanos) {
+        long allowedNanos = Math.max(timeoutNanos, 2 * slowAnswerNanos.getOrDefault(member, 0L));
+        return new Request(
+                executor.submit(() -> get(member, group).map(object -> read(group, object))),
+                startNanos + allowedNanos);
+    }
+
+    private Optional<Document> get(ClusterName member, GroupName group) {
+        long startNanos = ticker.read();
+        long takenNanos = 0;
+        try {
+            Optional<Document> object =
+                    members.get(member, ApplicationViewReader.volumeGroupKey(group));
+            takenNanos = ticker.read() - startNanos;
+            return object;
+        } finally {
+            if (2 * takenNanos > timeoutNanos) {
+                slowAnswerNanos.put(member, takenNanos);
+            } else {
+                slowAnswerNanos.remove(member);
+            }
+        }
     }
 
     /**

@@ -173,6 +173,7 @@ class GroupBackupsIT {
                                 new MemberWriteGate(),
                                 options,
                                 StoreBudget.of(root),
+                                new RetentionClock(ports.clock(), root),
                                 0,
                                 0),
                         volume.root,

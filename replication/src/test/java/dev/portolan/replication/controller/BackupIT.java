@@ -10,11 +10,13 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.BackupCredentials;
 import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BucketAccess;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.S3Bucket;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.replication.fake.BreakingProxy;
 import dev.portolan.replication.fake.ReplicationTestbed;
 import dev.portolan.replication.fake.SeaweedFs;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /** Tests backups with real agents and controllers, and SeaweedFS as the bucket. */
 @Timeout(180)
@@ -162,6 +165,42 @@ class BackupIT {
             assertThat(federation.events())
                     .anyMatch(event -> event.startsWith("BucketUnreachable: cannot delete"));
         }
+    }
+
+    @Test
+    void objectsThatAreNamedLikeBackupsDisplaceNoneAndAreReported() throws Exception {
+        awaitListed(1);
+        await().atMost(Duration.ofSeconds(30)).until(() -> controlBackups(access.s3()).size() == 1);
+        String tag = "-" + "0".repeat(32);
+        String now = VolumeBackup.objectName(new RestorePoint(Generation.NONE, federation.now()));
+        putEmpty(controlBackups(access.s3()).getFirst().key());
+        putEmpty("prod/eu/index/control/" + now);
+        putEmpty("prod/eu/index/control/" + now + tag);
+        IntStream.range(0, 4_096)
+                .parallel()
+                .forEach(i -> putEmpty("prod/eu/index/volumes/a/a/g" + i + "/" + now + tag));
+        putEmpty("prod/eu/index/volumes/shop/orders/data/" + now + tag);
+
+        federation.startLeader(2);
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() ->
+                        assertThat(federation.events())
+                                .anyMatch(event -> event.startsWith("UnknownObjects: 4100 of")));
+        assertThat(controlBackups(access.s3()))
+                .filteredOn(object -> object.size() > 0 && !object.key().endsWith(".damaged"))
+                .hasSize(1);
+        awaitListed(1);
+        Files.writeString(journal("fra"), "bad");
+        assertThat(run("'type': 'Restore', " + LATEST).reason()).isEqualTo("Completed");
+        assertThat(journal("fra")).hasContent("good");
+    }
+
+    private void putEmpty(String key) {
+        server.client()
+                .putObject(
+                        request -> request.bucket(access.s3().bucket()).key(key),
+                        RequestBody.empty());
     }
 
     @Test

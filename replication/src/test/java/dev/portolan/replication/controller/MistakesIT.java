@@ -210,8 +210,21 @@ class MistakesIT {
                                 .keepUntil()
                                 .isAfter(federation.now().plus(Duration.ofDays(6))));
         federation.member("fra").deleteClaim(CLAIM);
+        federation.skip(Duration.ofDays(400)); // The clocks are wrong, also during a restart.
         federation.agent("fra").close();
         federation.startAgent("fra");
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(() ->
+                        assertThat(List.of("fra", "lon"))
+                                .allSatisfy(member ->
+                                        assertThat(
+                                                        federation
+                                                                .dataDirectory(member)
+                                                                .resolve("retained"))
+                                                .isNotEmptyDirectory()));
+        federation.skip(Duration.ofDays(-400));
+        await().atMost(TIMEOUT)
+                .until(() -> !federation.member("lon").listRetainedCopies().isEmpty());
         federation
                 .member("lon")
                 .deleteRetainedCopy(

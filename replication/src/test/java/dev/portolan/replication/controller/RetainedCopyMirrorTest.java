@@ -6,14 +6,18 @@ import com.google.common.base.Ticker;
 
 import dev.portolan.controller.VirtualTimeDriver;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.fake.BreakableStore;
@@ -31,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Executors;
 
 final class RetainedCopyMirrorTest {
@@ -39,7 +44,14 @@ final class RetainedCopyMirrorTest {
             new RetainedCopy(
                     "db",
                     RetainedCopy.Spec.NONE,
-                    new RetainedCopy.Status(FRA, "", "shop/db/data", List.of(), 1, Instant.EPOCH));
+                    new RetainedCopy.Status(
+                            FRA,
+                            "",
+                            "shop/db/data",
+                            List.of(),
+                            1,
+                            Instant.EPOCH,
+                            Optional.empty()));
 
     @AutoClose private final BreakableStore store = new BreakableStore();
     private final FakeVolumeMember fra = new FakeVolumeMember(Path.of("unused"));
@@ -103,6 +115,36 @@ final class RetainedCopyMirrorTest {
         driver.advance(Duration.ofMinutes(10));
         assertThat(fra.reads()).hasValue(0);
         assertThat(mirror()).isPresent();
+    }
+
+    @Test
+    void onlyACopyOfAGroupThatWasGivenToTheMemberIsListed() {
+        store.put(FederationKey.SECRET, FederationKey.newSecret(new Random(1), Instant.EPOCH));
+        RetainedCopy held = signed("held", FRA, "shop/db/data");
+        List.of(
+                        held,
+                        signed("stolen", new ClusterName("lon"), "shop/db/data"),
+                        signed("other", FRA, "shop/cart/data"))
+                .forEach(fra::createRetainedCopy);
+
+        driver.advance(Duration.ofMinutes(1));
+
+        assertThat(store.listLocal(ResourceType.RETAINED_COPIES, Namespace.NONE))
+                .extracting(StoredObject::key)
+                .containsExactly(held.key());
+    }
+
+    /** Returns a copy of {@code shop/db/data} in fra, with the grant of any member and group. */
+    private RetainedCopy signed(String name, ClusterName member, String group) {
+        var epoch = new Epoch(3);
+        String signature = FederationKey.in(store).sign(member, List.of(group, epoch, "lon"));
+        var grant =
+                new RetainedCopy.SignedGrant(epoch, Optional.of(new ClusterName("lon")), signature);
+        return new RetainedCopy(
+                name,
+                RetainedCopy.Spec.NONE,
+                new RetainedCopy.Status(
+                        FRA, "", "shop/db/data", List.of(), 1, Instant.EPOCH, Optional.of(grant)));
     }
 
     private Optional<Document> mirror() {

@@ -20,6 +20,8 @@ import dev.portolan.replication.pages.StoreBudget;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -152,6 +154,24 @@ class GenerationStoreTest {
     private GenerationManifest write(int seed) throws IOException {
         Files.write(fixture.volume.resolve("db"), randomBytes(MIB, seed));
         return fixture.snapshot();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, -400})
+    void aClockThatJumpsAndReturnsExpiresNothing(int days) throws IOException {
+        Instant today = Instant.EPOCH.plus(Duration.ofDays(1_000));
+        fixture.store.retain(new Retention(1, 0, 3));
+        fixture.store.distrustTimesAfter(() -> today.plusSeconds(3_600));
+        for (int age = 4; age >= 0; age--) {
+            Files.write(fixture.volume.resolve("db"), randomBytes(age == 4 ? MIB : 1, age));
+            fixture.snapshot(WritePause.stoppedAt(today.minus(Duration.ofDays(age))));
+        }
+        List<GenerationManifest> before = fixture.store.all();
+
+        fixture.snapshot(WritePause.stoppedAt(today.plus(Duration.ofDays(days))));
+        fixture.snapshot(WritePause.stoppedAt(today.plusSeconds(60)));
+
+        assertThat(fixture.store.all()).containsAll(before.subList(1, 5));
     }
 
     @Test

@@ -59,8 +59,8 @@ final class OverriddenCopyCheck implements CopyAdmission {
     }
 
     /**
-     * {@inheritDoc} A denial that the template gets too is not due to the rules, and does not
-     * count: admission leaves alone what it has once admitted.
+     * {@inheritDoc} A denial that the template gets too counts as well, because it may hide
+     * another.
      */
     @Override
     public Optional<String> denial(Document template, Overrides overrides, MemberCluster member) {
@@ -78,25 +78,11 @@ final class OverriddenCopyCheck implements CopyAdmission {
                         overrides.authors().values().stream()
                                 .distinct()
                                 .flatMap(author ->
-                                        newDenial(identityOf(author), kind, template, copy)
+                                        policyDenial(identityOf(author), kind, template, copy)
                                                 .stream())
                                 .findFirst())
                 .map(message ->
                         kind.type().holdsSecrets() ? "admission denies the result" : message);
-    }
-
-    private Optional<String> newDenial(
-            UserIdentity user, ServedKind kind, Document template, Document copy) {
-        try {
-            validate(user, kind, template, copy);
-            return Optional.empty();
-        } catch (ApiException e) {
-            Optional<String> denial = Optional.of(e.status().message());
-            return e.status().code() < 500
-                            && denial.equals(policyDenial(user, kind, template, template))
-                    ? Optional.empty()
-                    : denial;
-        }
     }
 
     /** Returns the reason why an admission policy or a validating webhook denies the copy. */

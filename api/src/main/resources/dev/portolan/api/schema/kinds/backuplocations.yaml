@@ -65,7 +65,7 @@ spec:
                 lastControlBackup: {type: string, format: date-time, description: The time of the control cluster's newest backup.}
                 conditions:
                   type: array
-                  description: The conditions Ready and ControlClusterBackedUp.
+                  description: "The conditions Ready, Authentic and ControlClusterBackedUp."
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}

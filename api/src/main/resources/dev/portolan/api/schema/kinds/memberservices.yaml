@@ -102,6 +102,7 @@ spec:
                       description: The exported annotations.
                       additionalProperties: {type: string}
                 externalName: {type: boolean, description: "Whether the Service is of type ExternalName, which cannot be exported."}
+                placed: {type: boolean, description: "Whether the control cluster has placed the Service in the member, now or earlier."}
                 traffic:
                   type: object
                   description: The routing fields of the Service.

@@ -54,7 +54,7 @@ spec:
                     retainedFrom: {type: string, maxLength: 253, description: "The name of a former application of this namespace. The point is chosen among its RetainedCopies."}
                     backupOf: {type: string, pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/[a-z0-9.-]{1,253}$", description: "An application as NAMESPACE/NAME. The point is chosen among its VolumeBackups. In another namespace, this requires the verb restore on that ProtectedApplication."}
                     location: {type: string, maxLength: 253, description: "The BackupLocation of those backups. Defaults to that of the policy. Naming one requires the verb restore, because it may be another federation's."}
-                    notBefore: {type: string, format: date-time, description: A precondition. The operation fails if a chosen point is older.}
+                    notBefore: {type: string, format: date-time, description: A precondition. The operation fails if a chosen point is older. Without the verb restore it is at least the creation time of the namespace.}
             status:
               type: object
               description: The progress of the operation.

@@ -53,3 +53,10 @@ spec:
                 points: {type: array, maxItems: 256, items: {$ref: dev.portolan.RestorePoint}, description: "The generations, newest first."}
                 bytes: {type: integer, format: int64, minimum: 0, description: The room that the copy takes on the node.}
                 keepUntil: {type: string, format: date-time, description: "The end of the grace period, at which the agent deletes the copy."}
+                grant:
+                  type: object
+                  description: The last grant that the node was given. The control cluster lists only copies whose grant it has signed for their member.
+                  properties:
+                    epoch: {type: integer, format: int64, minimum: 0, description: The epoch of the grant.}
+                    primary: {$ref: dev.portolan.ClusterName, description: The primary of that epoch.}
+                    signature: {type: string, maxLength: 64, description: The signature from the VolumeGroup's spec.}

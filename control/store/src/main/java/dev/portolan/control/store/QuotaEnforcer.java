@@ -13,6 +13,7 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.workload.CustomKind;
 
 import java.util.HashMap;
@@ -23,9 +24,9 @@ import java.util.function.Supplier;
 
 /**
  * The storage limits for API clients. Refuses writes that grow a namespace or the whole store
- * beyond its limit. Deletes, shrinking updates, cluster-scoped objects and {@code portolan-system}
- * are never refused. The exception is objects of applied CRDs, which tenants may be allowed to
- * create: for them, the cluster scope counts as one namespace.
+ * beyond its limit. Deletes, shrinking updates, failovers, cluster-scoped objects and {@code
+ * portolan-system} are never refused. The exception is objects of applied CRDs, which tenants may
+ * be allowed to create: for them, the cluster scope counts as one namespace.
  *
  * <p>As in etcd, the check runs before the write enters the log. It counts this node's writes in
  * flight, so only concurrent writes on other nodes can overshoot a limit. Thread-safe.
@@ -35,6 +36,11 @@ public final class QuotaEnforcer {
      * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
      */
     private static final int METADATA_BYTES = 1_024;
+
+    private static final int FAILOVER_BYTES = 8_192;
+
+    /** Exceeds the finished operations that a namespace keeps, plus one for each application. */
+    private static final int MAX_RESERVED_FAILOVERS = 400;
 
     /** The store's limit divided by this number is a reserve beyond that limit. */
     private static final int RESERVE_DIVISOR = 4;
@@ -131,13 +137,30 @@ public final class QuotaEnforcer {
                 && states.get().get(CustomKind.definitionKey(key.type())).isPresent();
     }
 
+    /** Returns true for a failover of the usual size, unless there are too many of them. */
+    private boolean isWithinFailoverReserve(Write.Create create) {
+        ResourceKey key = create.key();
+        return RecoveryOperation.isOpenFailover(key.type(), create.content())
+                && Amount.of(create.content()).bytes() <= FAILOVER_BYTES
+                && states.get().usage().total().bytes()
+                        <= storeLimit.bytes() + 2 * reserveShare(1).bytes()
+                && store.listLocal(key.type(), key.namespace()).stream()
+                                .filter(other ->
+                                        other.content()
+                                                .at("spec", "type")
+                                                .equals(create.content().at("spec", "type")))
+                                .count()
+                        < MAX_RESERVED_FAILOVERS;
+    }
+
     private Amount charge(Write write) {
         if (isExempt(write.key().namespace()) && !isClusterScopedCustomObject(write.key())) {
             return Amount.ZERO;
         }
         return switch (write) {
             case Write.Delete _ -> Amount.ZERO;
-            case Write.Create create -> Amount.of(create.content());
+            case Write.Create create ->
+                    isWithinFailoverReserve(create) ? Amount.ZERO : Amount.of(create.content());
             case Write.Update update -> {
                 // Read through the store: the state holds Secrets encrypted, which changes their
                 // size.

@@ -50,6 +50,24 @@ final class QuotaEnforcerTest {
     }
 
     @Test
+    void aFullNamespaceStillAcceptsAFailover() {
+        create("shop", "a", 0);
+        create("shop", "b", 0);
+        var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, Namespace.of("shop"), "db");
+        Document failover = Document.parse("{\"spec\": {\"type\": \"Failover\"}}");
+
+        assertThatThrownBy(() ->
+                        store.write(
+                                Write.create(
+                                        key,
+                                        failover.edit(
+                                                root -> root.put("padding", "x".repeat(9_000))))))
+                .hasMessageContaining("exceeded quota");
+        assertThat(store.write(Write.create(key, failover)))
+                .isInstanceOf(WriteOutcome.Written.class);
+    }
+
+    @Test
     void aFullStoreStillAcceptsSystemObjects() {
         create("shop", "a", 8_000);
 
