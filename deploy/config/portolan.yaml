@@ -34,7 +34,7 @@ grpc:
 console:
   listen: 0.0.0.0:8445              # the web console, or off
 xds:
-  listen: "off"                     # for gRPC clients, without authentication; see docs/guides/service-meshes.md
+  listen: "off"                     # for gRPC clients; see docs/guides/service-meshes.md
 fairness:                           # each user's share of this node; see docs/reference/limits.md
   cpuPercent: 3                     # for costly requests while users compete; a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up

@@ -238,8 +238,7 @@ public record PortolanConfig(
     /**
      * The xDS server's settings.
      *
-     * @param listen the listen address for gRPC clients that find services by xDS, or {@code off}.
-     *     It asks for no credentials.
+     * @param listen the listen address for gRPC clients that find services by xDS, or {@code off}
      */
     public record Xds(Optional<HostPort> listen) {}
 

@@ -8,7 +8,6 @@ import com.google.protobuf.Any;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.propagation.imports.CallTarget;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
@@ -21,6 +20,7 @@ import io.vertx.grpc.server.GrpcServerResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * One client's aggregated stream, in the state-of-the-world variant of the <a
@@ -39,6 +40,7 @@ import java.util.function.Predicate;
 final class DiscoveryStream {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryStream.class);
     private static final int MAX_NAMES = 100;
+    private static final Duration REAUTHORIZE_INTERVAL = Duration.ofSeconds(10);
 
     private static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
     private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
@@ -60,6 +62,9 @@ final class DiscoveryStream {
     private final Map<String, ResourceStore.Subscription> watches = new HashMap<>();
     private final SequencedMap<Subject, List<Any>> unsent = new LinkedHashMap<>();
     private Optional<ClusterName> caller = Optional.empty();
+    private ClientAccess access;
+    private Set<String> permitted = Set.of();
+    private long timer;
     private long version;
 
     private boolean isClosed;
@@ -69,7 +74,9 @@ final class DiscoveryStream {
             EndpointWatches endpoints,
             Predicate<ClusterName> isMember,
             ClientBudget budget,
-            String address) {
+            String address,
+            ClientAccess access) {
+        this.access = access;
         this.budget = budget;
         this.address = address;
         this.responses = responses;
@@ -79,6 +86,7 @@ final class DiscoveryStream {
 
     /** Serves the call until either side ends it. */
     void serve(GrpcServerRequest<DiscoveryRequest, DiscoveryResponse> requests) {
+        timer = eventLoop.owner().setPeriodic(REAUTHORIZE_INTERVAL.toMillis(), _ -> reauthorize());
         responses.drainHandler(_ -> flush());
         responses.exceptionHandler(_ -> close());
         requests.exceptionHandler(_ -> close());
@@ -98,6 +106,12 @@ final class DiscoveryStream {
     private void onRequest(DiscoveryRequest request) {
         String type = request.getTypeUrl();
         // Only the first request has to name the node.
+        if (caller.isEmpty()) {
+            access = access.with(request.getNode());
+            if (authorize(Set.of()).isEmpty()) {
+                return;
+            }
+        }
         caller =
                 caller.or(() ->
                         ClusterName.tryParse(request.getNode().getCluster()).filter(isMember));
@@ -128,8 +142,17 @@ final class DiscoveryStream {
                     "this address changes its targets too often; try again");
             return;
         }
-        // A malformed name does not exist, and must not end the stream of other targets.
-        Set<String> valid = Sets.filter(names, CallTarget::isValid);
+        // A malformed or forbidden name does not exist, and must not end the stream of other
+        // targets.
+        Set<String> valid = authorize(names).orElse(null);
+        if (valid == null) {
+            return;
+        }
+        permitted =
+                Set.copyOf(
+                        Sets.union(
+                                valid,
+                                Sets.intersection(permitted, Sets.difference(requested(), names))));
         if (type.equals(ENDPOINTS)) {
             watchEndpoints(valid, caller.get());
         } else {
@@ -141,6 +164,31 @@ final class DiscoveryStream {
                                             ? XdsResources::listener
                                             : XdsResources::cluster)
                             .toList());
+        }
+    }
+
+    private Set<String> requested() {
+        return namesByType.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the permitted names. If the client is not authenticated, it ends the stream instead.
+     */
+    private Optional<Set<String>> authorize(Set<String> names) {
+        Optional<Set<String>> found = access.permitted(names);
+        if (found.isEmpty()) {
+            end(
+                    GrpcStatus.UNAUTHENTICATED,
+                    "node.metadata.token of the xDS bootstrap must be a valid token of the control"
+                            + " cluster");
+        }
+        return found;
+    }
+
+    /** A client connects again by itself, and then gets the targets that it may read now. */
+    private void reauthorize() {
+        if (authorize(requested()).filter(now -> !now.equals(permitted)).isPresent()) {
+            end(GrpcStatus.UNAVAILABLE, "the permissions of the client have changed");
         }
     }
 
@@ -200,6 +248,7 @@ final class DiscoveryStream {
 
     private void close() {
         isClosed = true;
+        eventLoop.owner().cancelTimer(timer);
         watches.values().forEach(ResourceStore.Subscription::close);
         watches.clear();
         unsent.clear();

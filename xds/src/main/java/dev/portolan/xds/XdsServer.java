@@ -1,9 +1,11 @@
 package dev.portolan.xds;
 
+import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.listener.ApiStartupException;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.cluster.ClusterName;
@@ -24,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Envoy's aggregated discovery service for the exported services, over TLS. Like DNS, it asks for
- * no credentials, which most gRPC libraries cannot send to an xDS server. Every node serves it,
- * even without a quorum.
+ * Envoy's aggregated discovery service for the exported services, over TLS. Clients authenticate
+ * through {@link ClientAccess}. Every node serves it, even without a quorum.
  */
 public final class XdsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(XdsServer.class);
@@ -58,6 +60,8 @@ public final class XdsServer implements AutoCloseable {
             Vertx vertx, ServingEndpoint endpoint, ControllerRuntime.Ports ports) {
         var watches = new EndpointWatches();
         var budget = new ClientBudget();
+        RequestAuthenticator authenticator = endpoint.security().authenticator();
+        RbacAuthorizer rbac = RbacAuthorizer.backedBy(ports.store());
         Predicate<ClusterName> isMember =
                 name -> ports.store().getLocal(MemberCluster.key(name)).isPresent();
         GrpcServer grpc =
@@ -72,7 +76,15 @@ public final class XdsServer implements AutoCloseable {
                                                         isMember,
                                                         budget,
                                                         ClientConnection.of(call.connection())
-                                                                .address())
+                                                                .address(),
+                                                        new ClientAccess(
+                                                                authenticator,
+                                                                rbac,
+                                                                call.connection(),
+                                                                Optional.ofNullable(
+                                                                        call.headers()
+                                                                                .get(
+                                                                                        "authorization"))))
                                                 .serve(call));
         var controller =
                 ControllerRuntime.start(

@@ -3,7 +3,6 @@ package dev.portolan.benchmarks.members;
 import dev.portolan.benchmarks.BenchmarkDaemon;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
-import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResidentMemory;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -12,7 +11,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,12 +19,15 @@ import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench growth-wide}: 1,000 simulated members, and 1,000 Deployments that
- * each go to 100 of them. The members run no controllers, so the copies have no pods or status.
+ * each go to 100 of them, in ten namespaces. The members run no controllers, so the copies have no
+ * pods or status.
  */
 public final class WideFleetSuite implements BenchmarkSuite {
     private static final int WORKLOADS_PER_STEP = 50;
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    private static final Namespace DEFAULT = Namespace.of("default");
+
+    /** One namespace may not hold as many copies. */
+    private static final int NAMESPACES = 10;
 
     @Override
     public String name() {
@@ -39,14 +40,21 @@ public final class WideFleetSuite implements BenchmarkSuite {
         int copies = size / 10;
         try (var directory = ScratchDirectory.create("portolan-bench-wide");
                 var members = new SimulatedMembers(size, directory.path());
-                var daemon = start(new DaemonLauncher(directory.path(), "bench"))) {
+                var daemon = BenchmarkDaemon.start(directory.path())) {
             members.join(daemon);
             members.all().forEach(member -> member.setControllersRunning(false));
             daemon.create("/apis/portolan.dev/v1alpha1/clusterplacementpolicies", policy(copies));
+            for (int number = 0; number < NAMESPACES; number++) {
+                daemon.create(
+                        "/api/v1/namespaces",
+                        "{\"metadata\": {\"name\": \"%s\"}}"
+                                .formatted(workload("", number).namespace()));
+            }
             for (int created = 1; created <= size; created++) {
-                create(daemon, "web-" + created);
+                ResourceKey last = workload("web-", created);
+                create(daemon, last);
                 if (created % WORKLOADS_PER_STEP == 0) {
-                    String last = "web-" + created;
+
                     awaitCopies(members.all(), List.of(last), copies, Duration.ofMillis(200));
                 }
             }
@@ -66,10 +74,10 @@ public final class WideFleetSuite implements BenchmarkSuite {
                             number -> {
                                 Thread.sleep(Duration.ofSeconds(1));
                                 long startNanos = System.nanoTime();
-                                create(daemon, "new-" + number);
+                                create(daemon, workload("new-", number));
                                 awaitCopies(
                                         members.all(),
-                                        List.of("new-" + number),
+                                        List.of(workload("new-", number)),
                                         copies,
                                         Duration.ofMillis(20));
                                 return (System.nanoTime() - startNanos) / 1e9;
@@ -81,19 +89,14 @@ public final class WideFleetSuite implements BenchmarkSuite {
         }
     }
 
-    /** Each Placement takes about 40 KB, so together they exceed the default of a namespace. */
-    private static BenchmarkDaemon start(DaemonLauncher launcher) throws IOException {
-        return BenchmarkDaemon.await(launcher, launcher.startAlone(DaemonLauncher.LARGE_STORAGE));
-    }
-
     private static ResultRow loseOne(
             BenchmarkDaemon daemon, List<SimulatedCluster> members, int copies, String label)
             throws InterruptedException {
         List<SimulatedCluster> survivors = new ArrayList<>(members);
         SimulatedCluster victim = survivors.removeFirst();
-        List<String> workloads =
-                victim.store().listLocal(ResourceType.DEPLOYMENTS, DEFAULT).stream()
-                        .map(copy -> copy.key().name())
+        List<ResourceKey> workloads =
+                victim.store().listLocal(ResourceType.DEPLOYMENTS, Namespace.NONE).stream()
+                        .map(copy -> copy.key())
                         .toList();
         victim.kill();
         Instant declaredLostAt =
@@ -124,20 +127,33 @@ public final class WideFleetSuite implements BenchmarkSuite {
                 .formatted(copies);
     }
 
-    private static void create(BenchmarkDaemon daemon, String name) {
+    private static ResourceKey workload(String prefix, int number) {
+        return new ResourceKey(
+                ResourceType.DEPLOYMENTS,
+                Namespace.of("team-" + number % NAMESPACES),
+                prefix + number);
+    }
+
+    private static void create(BenchmarkDaemon daemon, ResourceKey key) {
         daemon.create(
-                "/apis/apps/v1/namespaces/default/deployments",
-                PropagationLatencyBenchmark.deployment(name).toJson());
+                "/apis/apps/v1/namespaces/" + key.namespace() + "/deployments",
+                PropagationLatencyBenchmark.deployment(key.name())
+                        .edit(root ->
+                                root.withObject("/metadata")
+                                        .put("namespace", key.namespace().name()))
+                        .toJson());
     }
 
     private static void awaitCopies(
-            List<SimulatedCluster> members, List<String> workloads, int copies, Duration interval) {
-        for (String name : workloads) {
-            var key = new ResourceKey(ResourceType.DEPLOYMENTS, DEFAULT, name);
+            List<SimulatedCluster> members,
+            List<ResourceKey> workloads,
+            int copies,
+            Duration interval) {
+        for (ResourceKey key : workloads) {
             BenchmarkPoller.untilTrue(
                     TIMEOUT,
                     interval,
-                    "the copies of " + name,
+                    "the copies of " + key,
                     () ->
                             members.stream()
                                             .filter(member ->

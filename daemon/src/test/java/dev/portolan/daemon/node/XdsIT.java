@@ -9,7 +9,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.StringValue;
 
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.Leadership;
@@ -115,7 +117,15 @@ class XdsIT {
                         "xds",
                         XdsServer.start(
                                 vertx,
-                                ServingEndpoint.of("127.0.0.1", 0, authority),
+                                ServingEndpoint.of("127.0.0.1", 0, authority)
+                                        .withTokens(
+                                                new BearerTokens(
+                                                        Map.of(
+                                                                "root",
+                                                                UserIdentity.administrator("root"),
+                                                                "edda",
+                                                                new UserIdentity(
+                                                                        "edda", List.of())))),
                                 new ControllerRuntime.Ports(
                                         store,
                                         Leadership.always(new Term(1)),
@@ -208,6 +218,32 @@ class XdsIT {
     }
 
     @Test
+    void aClientGetsOnlyTheServicesThatItMayRead() {
+        putEndpoints("lon", 1);
+        ManagedChannel stranger = connect("fra", "cart.shop", "guessed");
+        eventually(() ->
+                assertThatThrownBy(() -> calls(stranger, 1))
+                        .hasMessageContaining("node.metadata.token"));
+
+        put(
+                ResourceType.ROLES,
+                "shop",
+                "read",
+                "{'rules': [{'verbs': ['get'], 'apiGroups': ['*'], 'resources':"
+                        + " ['serviceexports']}]}");
+        String binding =
+                "{'subjects': [{'kind': 'User', 'name': '%s'}], 'roleRef': {'kind': 'Role', 'name':"
+                        + " 'read'}}";
+        put(ResourceType.ROLE_BINDINGS, "shop", "read", binding.formatted("edda"));
+        ManagedChannel channel = connect("fra", "cart.shop:7070", "edda");
+        awaitOnly(channel, "lon");
+
+        put(ResourceType.ROLE_BINDINGS, "shop", "read", binding.formatted("another"));
+        eventually(() ->
+                assertThatThrownBy(() -> calls(channel, 1)).hasMessageContaining("UNAVAILABLE"));
+    }
+
+    @Test
     void endsTheStreamOfAHostileClient() throws Exception {
         assertThat(send(new byte[] {1, 0, 0, 0, 0}))
                 .as("compressed, without an encoding")
@@ -243,6 +279,7 @@ class XdsIT {
                     var _ =
                             request.setChunked(true)
                                     .putHeader("content-type", "application/grpc")
+                                    .putHeader("authorization", "Bearer root")
                                     .write(Buffer.buffer(body));
                     return request.response()
                             .compose(response ->
@@ -272,12 +309,22 @@ class XdsIT {
     }
 
     private ManagedChannel connect(String member, String target) {
+        return connect(member, target, "root");
+    }
+
+    private ManagedChannel connect(String member, String target, String token) {
         var resolver =
                 XdsNameResolverProvider.createForTest(
                         "xds",
                         Map.of(
                                 "node",
-                                Map.of("id", "test", "cluster", member),
+                                Map.of(
+                                        "id",
+                                        "test",
+                                        "cluster",
+                                        member,
+                                        "metadata",
+                                        Map.of("token", token)),
                                 "xds_servers",
                                 List.of(
                                         Map.of(

@@ -53,7 +53,7 @@ public record NodeSummary(
     void validate() {
         checkArgument(
                 pools.size() <= NodePools.MAX_POOLS
-                        && shapes.size() <= CapacityHistogram.MAX_EXACT_SHAPES + pools.size()
+                        && shapes.size() <= CapacityHistogram.MAX_SHAPES + pools.size()
                         && releases.size() <= MAX_RELEASES,
                 "it has too many node pools, shapes or releases");
         checkArgument(
