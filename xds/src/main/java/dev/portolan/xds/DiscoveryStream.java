@@ -40,7 +40,6 @@ import java.util.stream.Collectors;
 final class DiscoveryStream {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryStream.class);
     private static final int MAX_NAMES = 100;
-    private static final Duration REAUTHORIZE_INTERVAL = Duration.ofSeconds(10);
 
     private static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
     private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
@@ -59,11 +58,12 @@ final class DiscoveryStream {
     private final String address;
     private final Context eventLoop = Objects.requireNonNull(Vertx.currentContext());
     private final Map<String, Set<String>> namesByType = new HashMap<>();
+    private final Map<String, Set<String>> servedByType = new HashMap<>();
     private final Map<String, ResourceStore.Subscription> watches = new HashMap<>();
     private final SequencedMap<Subject, List<Any>> unsent = new LinkedHashMap<>();
     private Optional<ClusterName> caller = Optional.empty();
     private ClientAccess access;
-    private Set<String> permitted = Set.of();
+
     private long timer;
     private long version;
 
@@ -85,8 +85,10 @@ final class DiscoveryStream {
     }
 
     /** Serves the call until either side ends it. */
-    void serve(GrpcServerRequest<DiscoveryRequest, DiscoveryResponse> requests) {
-        timer = eventLoop.owner().setPeriodic(REAUTHORIZE_INTERVAL.toMillis(), _ -> reauthorize());
+    void serve(
+            GrpcServerRequest<DiscoveryRequest, DiscoveryResponse> requests,
+            Duration reauthorizeInterval) {
+        timer = eventLoop.owner().setPeriodic(reauthorizeInterval.toMillis(), _ -> reauthorize());
         responses.drainHandler(_ -> flush());
         responses.exceptionHandler(_ -> close());
         requests.exceptionHandler(_ -> close());
@@ -104,6 +106,9 @@ final class DiscoveryStream {
     }
 
     private void onRequest(DiscoveryRequest request) {
+        if (isClosed) {
+            return;
+        }
         String type = request.getTypeUrl();
         // Only the first request has to name the node.
         if (caller.isEmpty()) {
@@ -127,8 +132,7 @@ final class DiscoveryStream {
                     new TextNode(MessageText.abbreviate(request.getErrorDetail().getMessage())));
         }
         Set<String> names = Set.copyOf(request.getResourceNamesList());
-        if (isClosed
-                || !Set.of(LISTENERS, CLUSTERS, ENDPOINTS).contains(type)
+        if (!Set.of(LISTENERS, CLUSTERS, ENDPOINTS).contains(type)
                 || names.equals(namesByType.put(type, names))) {
             return;
         }
@@ -148,11 +152,7 @@ final class DiscoveryStream {
         if (valid == null) {
             return;
         }
-        permitted =
-                Set.copyOf(
-                        Sets.union(
-                                valid,
-                                Sets.intersection(permitted, Sets.difference(requested(), names))));
+        servedByType.put(type, valid);
         if (type.equals(ENDPOINTS)) {
             watchEndpoints(valid, caller.get());
         } else {
@@ -165,10 +165,6 @@ final class DiscoveryStream {
                                             : XdsResources::cluster)
                             .toList());
         }
-    }
-
-    private Set<String> requested() {
-        return namesByType.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
     }
 
     /**
@@ -187,7 +183,11 @@ final class DiscoveryStream {
 
     /** A client connects again by itself, and then gets the targets that it may read now. */
     private void reauthorize() {
-        if (authorize(requested()).filter(now -> !now.equals(permitted)).isPresent()) {
+        Set<String> requested =
+                namesByType.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        Set<String> permitted = authorize(requested).orElse(Set.of());
+        if (!Maps.transformValues(namesByType, names -> Sets.intersection(names, permitted))
+                .equals(servedByType)) {
             end(GrpcStatus.UNAVAILABLE, "the permissions of the client have changed");
         }
     }

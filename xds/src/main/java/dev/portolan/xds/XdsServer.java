@@ -25,6 +25,7 @@ import io.vertx.grpc.server.GrpcServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -58,6 +59,17 @@ public final class XdsServer implements AutoCloseable {
      */
     public static XdsServer start(
             Vertx vertx, ServingEndpoint endpoint, ControllerRuntime.Ports ports) {
+        return start(vertx, endpoint, ports, Duration.ofMinutes(1));
+    }
+
+    /**
+     * Starts a server that checks the credentials and permissions of each stream at this interval.
+     */
+    public static XdsServer start(
+            Vertx vertx,
+            ServingEndpoint endpoint,
+            ControllerRuntime.Ports ports,
+            Duration reauthorizeInterval) {
         var watches = new EndpointWatches();
         var budget = new ClientBudget();
         RequestAuthenticator authenticator = endpoint.security().authenticator();
@@ -85,7 +97,7 @@ public final class XdsServer implements AutoCloseable {
                                                                         call.headers()
                                                                                 .get(
                                                                                         "authorization"))))
-                                                .serve(call));
+                                                .serve(call, reauthorizeInterval));
         var controller =
                 ControllerRuntime.start(
                         ports.onEveryNode(),

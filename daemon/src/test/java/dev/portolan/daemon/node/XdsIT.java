@@ -127,9 +127,8 @@ class XdsIT {
                                                                 new UserIdentity(
                                                                         "edda", List.of())))),
                                 new ControllerRuntime.Ports(
-                                        store,
-                                        Leadership.always(new Term(1)),
-                                        (_, _, _, _) -> {})));
+                                        store, Leadership.always(new Term(1)), (_, _, _, _) -> {}),
+                                Duration.ofSeconds(1)));
         for (String member : List.of("fra", "lon", "tyo")) {
             var service =
                     ServerServiceDefinition.builder("Cart")

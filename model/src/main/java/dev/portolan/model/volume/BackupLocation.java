@@ -31,19 +31,25 @@ public record BackupLocation(String name, Spec spec, Status status) {
      *     secretAccessKey} and {@code key}
      * @param readOnly whether the backups are only restored. They may then be another federation's.
      * @param controlCluster present if the control cluster is backed up here
+     * @param orphanRetention the least time for which the backups of a deleted application stay;
+     *     absent to keep them
      */
     public record Spec(
             S3Bucket s3,
             String secretName,
             boolean readOnly,
-            Optional<BackupSchedule> controlCluster) {
+            Optional<BackupSchedule> controlCluster,
+            Optional<String> orphanRetention) {
         public Spec {
             if (s3 == null || secretName.isEmpty()) {
                 throw new IllegalArgumentException("s3 and secretName are required");
             }
-            if (readOnly && controlCluster.isPresent()) {
+            orphanRetention.ifPresent(
+                    text -> BackupSchedule.parseInterval("orphanRetention", text));
+            if (readOnly && (controlCluster.isPresent() || orphanRetention.isPresent())) {
                 throw new IllegalArgumentException(
-                        "readOnly cannot be combined with controlCluster; remove one of them");
+                        "readOnly cannot be combined with controlCluster or orphanRetention; remove"
+                                + " one of them");
             }
         }
     }

@@ -52,8 +52,17 @@ public record VolumeBackup(String name, Status status) {
      *
      * @param group the volume group, as {@link GroupName#toString()} formats it
      * @param points the backups, newest first
+     * @param orphanedSince the time at which the application was first found to be gone
      */
-    public record Status(String location, String group, List<RestorePoint> points) {
+    public record Status(
+            String location,
+            String group,
+            List<RestorePoint> points,
+            Optional<Instant> orphanedSince) {
+        public Status(String location, String group, List<RestorePoint> points) {
+            this(location, group, points, Optional.empty());
+        }
+
         public Status {
             var _ = GroupName.parse(group);
             points = List.copyOf(points);

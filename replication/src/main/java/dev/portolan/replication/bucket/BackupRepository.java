@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -477,6 +478,26 @@ public final class BackupRepository implements AutoCloseable {
                             + " s3:DeleteObjectVersion, or remove the bucket's own retention or"
                             + " legal hold");
         }
+    }
+
+    /**
+     * Deletes all backups, as far as they are not locked. Its index goes last, so that a later call
+     * finds what a failure has left.
+     *
+     * @return true if nothing is left
+     */
+    public boolean deleteAll(List<Entry> backups) throws IOException {
+        Collection<ObjectStore.Item> objects = data().values();
+        for (Entry older : backups.subList(1, backups.size()).reversed()) {
+            if (!deleteIndex(older)) {
+                return false;
+            }
+        }
+        boolean isEmpty = true;
+        for (ObjectStore.Item item : objects) {
+            isEmpty &= delete(item);
+        }
+        return isEmpty && deleteIndex(backups.getFirst());
     }
 
     private boolean deleteIndex(Entry entry) throws IOException {

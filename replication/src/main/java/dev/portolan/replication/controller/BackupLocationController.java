@@ -1,6 +1,7 @@
 package dev.portolan.replication.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
@@ -12,9 +13,11 @@ import dev.portolan.controller.Reconciler;
 import dev.portolan.members.FederationUid;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.EventSink;
+import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -38,6 +41,7 @@ import dev.portolan.replication.bucket.BackupRepository;
 import dev.portolan.replication.bucket.BackupRepository.Indexes;
 import dev.portolan.replication.bucket.BucketException;
 import dev.portolan.replication.bucket.ObjectStore;
+import dev.portolan.replication.bucket.OrphanedBackups;
 import dev.portolan.replication.bucket.OwnerMarker;
 import dev.portolan.replication.bucket.S3ObjectStore;
 import dev.portolan.replication.view.BackupView;
@@ -60,6 +64,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -78,6 +83,9 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
 
     /** Ends a slow backup while its condition can still be written. */
     private static final Duration UPLOAD_TIMEOUT = Duration.ofSeconds(90);
+
+    /** The time for deleting expired backups in one reconciliation. */
+    private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(20);
 
     /** Bounds what a bucket can add to the store. */
     private static final int MAX_GROUPS = 4096;
@@ -256,14 +264,14 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             }
             // This comes last, so that a list which is too long stops no backup.
             Indexes volumes = list(bucket, access, BackupRepository.folderOf(""));
+            Indexes archives = list(bucket, access, BackupRepository.CONTROL + "/");
             List<Write> writes = changes(location.name(), known, volumes.backups());
-            status =
-                    with(
-                            status,
-                            authenticity(
-                                    access,
-                                    volumes,
-                                    list(bucket, access, BackupRepository.CONTROL + "/")));
+            status = with(status, authenticity(access, volumes, archives));
+            Map<String, List<BackupRepository.Entry>> all = new TreeMap<>(volumes.backups());
+            all.putAll(archives.backups());
+            if (expireOneOrphan(stored, bucket, access, scratch, all)) {
+                delay = Comparators.min(delay, Duration.ofSeconds(1));
+            }
             status =
                     with(
                             status,
@@ -280,6 +288,81 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         } catch (IOException e) {
             return notReady(stored, status, BucketException.problemOf(e));
         }
+    }
+
+    /** Deletes the backups of one group that has expired, and returns true if it has. */
+    private boolean expireOneOrphan(
+            StoredObject stored,
+            ObjectStore bucket,
+            BucketAccess access,
+            Path scratch,
+            Map<String, List<BackupRepository.Entry>> backups) {
+        BackupLocation location = BackupLocation.read(stored.content());
+        Duration retention =
+                location.spec().orphanRetention().map(DurationParser::parse).orElse(null);
+        if (retention == null || awaitsMembers() || ControlState.in(ports.store()).isPaused()) {
+            return false;
+        }
+        List<VolumeBackup> orphans =
+                byLocation.get(location.name()).stream()
+                        .map(Listed::backup)
+                        .filter(backup ->
+                                backup.status().orphanedSince().isPresent()
+                                        && !hasApplication(backup.group())
+                                        && !isBeingRestored(backup))
+                        .toList();
+        // The time starts with the first deletion, so that a long list cannot use it up.
+        Supplier<Instant> deadline = Suppliers.memoize(() -> now().plus(EXPIRY_TIMEOUT));
+        for (String folder :
+                OrphanedBackups.expired(orphans, backups, retention, access.s3(), now())) {
+            try (var repository =
+                    new BackupRepository(
+                            bucket,
+                            access.forFolder(folder),
+                            folder,
+                            scratch,
+                            now(),
+                            () -> now().isBefore(deadline.get()))) {
+                if (!repository.deleteAll(backups.getOrDefault(folder, List.of()))) {
+                    throw new IOException("the server refuses to delete an object");
+                }
+                String message =
+                        "deleted the backups in "
+                                + folder
+                                + ", whose application has been gone for longer than"
+                                + " orphanRetention";
+                LOG.info("event=backups-expired bucket={} reason=\"{}\"", access, message);
+                ports.events().record(stored, EventSink.Severity.Normal, "BackupsExpired", message);
+                return true;
+            } catch (InterruptedIOException _) {
+                break; // The next reconciliation goes on.
+            } catch (IOException e) {
+                ports.events()
+                        .record(
+                                stored,
+                                EventSink.Severity.Warning,
+                                "BackupsNotExpired",
+                                folder + ": " + e.getMessage());
+            }
+        }
+        return false;
+    }
+
+    private boolean hasApplication(GroupName group) {
+        return ports.get(
+                        new ResourceKey(
+                                ResourceType.PROTECTED_APPLICATIONS,
+                                group.namespace(),
+                                group.application()))
+                .isPresent();
+    }
+
+    private boolean isBeingRestored(VolumeBackup backup) {
+        return ports.list(ResourceType.RECOVERY_OPERATIONS, Namespace.NONE).stream()
+                .map(StoredObject::content)
+                .anyMatch(operation ->
+                        operation.text("spec", "restore", "backupOf").equals(backup.application())
+                                && !operation.has("status", "completionTime"));
     }
 
     private static Indexes list(ObjectStore bucket, BucketAccess access, String prefix)
@@ -459,12 +542,21 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
         List<Write> writes = new ArrayList<>();
         points.forEach((group, found) -> {
+            GroupName name = GroupName.parse(group);
+            ResourceKey key = VolumeBackup.key(location, name);
+            Listed before = unseen.remove(key);
+            Optional<Instant> orphanedSince =
+                    Optional.ofNullable(before)
+                            .flatMap(listed -> listed.backup().status().orphanedSince())
+                            .or(() -> Optional.of(now().truncatedTo(ChronoUnit.SECONDS)))
+                            .filter(_ -> !hasApplication(name));
             var status =
                     new VolumeBackup.Status(
-                            location, group, RestorePoint.thin(found, VolumeBackup.MAX_LISTED));
-            ResourceKey key = VolumeBackup.key(location, GroupName.parse(group));
+                            location,
+                            group,
+                            RestorePoint.thin(found, VolumeBackup.MAX_LISTED),
+                            orphanedSince);
             Consumer<ObjectNode> edit = root -> root.set("status", Json.tree(status));
-            Listed before = unseen.remove(key);
             if (before == null) {
                 writes.add(
                         Write.create(

@@ -12,10 +12,12 @@ import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.S3Bucket;
+import dev.portolan.model.volume.VolumeBackup;
 import dev.portolan.replication.bucket.BackupIndex;
 import dev.portolan.replication.bucket.BackupRepository;
 import dev.portolan.replication.bucket.BucketException;
 import dev.portolan.replication.bucket.ObjectStore;
+import dev.portolan.replication.bucket.OrphanedBackups;
 import dev.portolan.replication.bucket.OwnerMarker;
 import dev.portolan.replication.fake.InMemoryObjectStore;
 import dev.portolan.replication.generation.DamagedGenerationException;
@@ -349,6 +351,42 @@ class GenerationBackupTest {
             ControlArchives.upload(
                     repository, out -> out.write(new byte[bytes]), epoch, bucket.now);
         }
+    }
+
+    @Test
+    void anOrphanExpiresOnlyWhenBothClocksAndItsLockAgree() throws IOException {
+        backUp();
+        Instant deleted = bucket.now.plus(Duration.ofDays(5));
+        Instant late = deleted.plus(Duration.ofDays(400));
+        assertThat(expired(deleted, late)).as("only this node's clock has advanced").isEmpty();
+
+        bucket.now = deleted;
+        try (var control =
+                new BackupRepository(
+                        bucket,
+                        access().forFolder("control"),
+                        "control",
+                        directory.resolve("scratch"),
+                        deleted,
+                        () -> true)) {
+            ControlArchives.upload(control, out -> out.write(1), 0, deleted);
+        }
+        assertThat(expired(deleted, deleted.plusSeconds(60))).as("it was just deleted").isEmpty();
+        assertThat(expired(deleted, late)).containsExactly(FOLDER);
+        lock = Optional.of(new S3Bucket.ObjectLock(S3Bucket.LockMode.Compliance, "500d"));
+        assertThat(expired(deleted, late)).isEmpty();
+    }
+
+    private List<String> expired(Instant orphanedSince, Instant now) throws IOException {
+        var status =
+                new VolumeBackup.Status(
+                        "a", StoreFixture.GROUP.toString(), List.of(), Optional.of(orphanedSince));
+        return OrphanedBackups.expired(
+                List.of(new VolumeBackup("a", status)),
+                BackupRepository.Indexes.of(bucket.list("index/"), access()::forFolder).backups(),
+                Duration.ofDays(1),
+                access().s3(),
+                now);
     }
 
     @Test

@@ -196,6 +196,26 @@ class BackupIT {
         assertThat(journal("fra")).hasContent("good");
     }
 
+    @Test
+    void aRuleExpiresTheBackupsOfADeletedApplicationOnly() {
+        awaitListed(1);
+        federation.editSpec(
+                BackupLocation.key("first"),
+                spec ->
+                        spec.put("orphanRetention", "1s")
+                                .withObject("/controlCluster")
+                                .put("interval", "1s"));
+        await().during(Duration.ofSeconds(4)).until(() -> objects("index").size() == 1);
+
+        federation.deleteApplication();
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> objects("index").isEmpty());
+        assertThat(objects("data")).isEmpty();
+        awaitListed(0);
+        assertThat(controlBackups(access.s3())).isNotEmpty();
+        assertThat(federation.events()).anyMatch(event -> event.startsWith("BackupsExpired"));
+    }
+
     private void putEmpty(String key) {
         server.client()
                 .putObject(

@@ -57,6 +57,7 @@ spec:
                   properties:
                     interval: {$ref: dev.portolan.Duration, default: 1h, description: The time between backups.}
                     retention: {$ref: dev.portolan.BackupRetention, description: "The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."}
+                orphanRetention: {$ref: dev.portolan.Duration, description: "The least time for which the backups of a deleted application stay, such as 90d. They go once the location has a backup that is this much newer. If absent, they stay for ever."}
             status:
               type: object
               description: The result of the control cluster's last check.

@@ -31,3 +31,4 @@ spec:
                 location: {type: string, description: The name of the BackupLocation.}
                 group: {type: string, description: The volume group as NAMESPACE/APPLICATION/GROUP.}
                 points: {type: array, maxItems: 1024, items: {$ref: dev.portolan.RestorePoint}, description: "The backups, newest first."}
+                orphanedSince: {type: string, format: date-time, description: The time at which the application was first found to be gone.}
