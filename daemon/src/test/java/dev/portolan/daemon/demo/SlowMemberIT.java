@@ -11,6 +11,7 @@ import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.gateway.GatewayAgent;
 import dev.portolan.members.gateway.HaproxyApplier;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -38,51 +39,53 @@ import java.util.concurrent.FutureTask;
 @Timeout(400)
 final class SlowMemberIT {
     private static final int NETWORK_OCTET = 29;
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Namespace SHOP = Namespace.of("shop");
 
-    private static final String SHOP_MANIFESTS =
-            """
-            apiVersion: portolan.dev/v1alpha1
-            kind: ProtectedApplication
-            metadata: {name: db}
+    private static String shop(ClusterName home) {
+        return """
+        apiVersion: portolan.dev/v1alpha1
+        kind: ProtectedApplication
+        metadata: {name: db}
+        spec:
+          policyRef: two-replicas
+          preferredMember: %s
+          workload: {apiVersion: apps/v1, kind: StatefulSet, name: db}
+        ---
+        apiVersion: portolan.dev/v1alpha1
+        kind: PlacementPolicy
+        metadata: {name: db}
+        spec:
+          resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet}]
+          replicas: {mode: Divide, division: Pack}
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: db}
+        spec: {selector: {app: db}, ports: [{port: 5432}]}
+        ---
+        apiVersion: multicluster.x-k8s.io/v1alpha1
+        kind: ServiceExport
+        metadata: {name: db}
+        ---
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: db}
+        spec:
+          serviceName: db
+          selector: {matchLabels: {app: db}}
+          template:
+            metadata:
+              labels: {app: db}
+              annotations: {simulator.portolan.dev/journal: data}
             spec:
-              policyRef: two-replicas
-              preferredMember: %s
-              workload: {apiVersion: apps/v1, kind: StatefulSet, name: db}
-            ---
-            apiVersion: portolan.dev/v1alpha1
-            kind: PlacementPolicy
-            metadata: {name: db}
-            spec:
-              resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet}]
-              replicas: {mode: Divide, division: Pack}
-            ---
-            apiVersion: v1
-            kind: Service
-            metadata: {name: db}
-            spec: {selector: {app: db}, ports: [{port: 5432}]}
-            ---
-            apiVersion: multicluster.x-k8s.io/v1alpha1
-            kind: ServiceExport
-            metadata: {name: db}
-            ---
-            apiVersion: apps/v1
-            kind: StatefulSet
-            metadata: {name: db}
-            spec:
-              serviceName: db
-              selector: {matchLabels: {app: db}}
-              template:
-                metadata:
-                  labels: {app: db}
-                  annotations: {simulator.portolan.dev/journal: data}
-                spec:
-                  containers: [{name: main, image: db, volumeMounts: [{name: data, mountPath: /data}]}]
-              volumeClaimTemplates:
-                - metadata: {name: data}
-                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-            """;
+              containers: [{name: main, image: db, volumeMounts: [{name: data, mountPath: /data}]}]
+          volumeClaimTemplates:
+            - metadata: {name: data}
+              spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """
+                .formatted(home);
+    }
 
     @Test
     void aSlowMemberStaysReadyHoldsAReplicaAndTakesOver(@TempDir Path directory) throws Exception {
@@ -112,7 +115,7 @@ final class SlowMemberIT {
                     metadata: {name: two-replicas}
                     spec: {rpo: 30s, replicas: 2, spreadBy: cluster, fencing: {leaseTtl: 6s}}
                     """);
-            federation.apply(SHOP, SHOP_MANIFESTS.formatted(home.name()));
+            federation.apply(SHOP, shop(home.name()));
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(status(federation).phase())

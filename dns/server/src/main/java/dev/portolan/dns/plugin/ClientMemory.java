@@ -72,7 +72,7 @@ public final class ClientMemory {
 
     /** Reserves the memory of a query that waits on a thread of its own. */
     public Optional<Reservation> tryReserve(InetAddress client, Query query) {
-        long bytes = QUERY_BYTES + query.signed().map(SignedMessage::length).orElse(0);
+        long bytes = (long) QUERY_BYTES + query.signed().map(SignedMessage::length).orElse(0);
         bytes += query.isTransfer() ? TRANSFER_BYTES : 0;
         if (query.edns().isPresent()) {
             // An option is decoded, encoded for the upstream, and framed.
