@@ -30,6 +30,7 @@ public final class IdleCollections {
     /** The used heap that adds one interval. Marking it every 15 s takes about 1 % of a core. */
     private static final long USED_BYTES_PER_FACTOR = 128L << 20;
 
+    private final BurstCleanup cleanup = new BurstCleanup();
     private int factor = 1;
 
     /** The heap's size at the last collection. */
@@ -46,7 +47,7 @@ public final class IdleCollections {
             return;
         }
         var collections = new IdleCollections();
-        var cleanup = new BurstCleanup();
+        BurstCleanup cleanup = collections.cleanup;
         var usualMillis = new AtomicLong(intervalMillis);
         NotificationListener listener =
                 (notification, _) -> {
@@ -58,9 +59,9 @@ public final class IdleCollections {
                         boolean isPeriodic = collection.getGcCause().equals(PERIODIC_CAUSE);
                         usualMillis.set(
                                 intervalMillis
-                                        * collections.intervalFactorAfter(
+                                        * collections.onYoungCollection(
                                                 isPeriodic, heap.getCommitted(), heap.getUsed()));
-                        cleanup.onYoungCollection(isPeriodic, heap.getUsed());
+
                     } else {
                         cleanup.onMarking();
                     }
@@ -74,6 +75,16 @@ public final class IdleCollections {
                 emitter.addNotificationListener(listener, null, null);
             }
         }
+    }
+
+    /**
+     * Returns the factor of the usual interval. The quick collections of a cleanup do not raise it:
+     * G1 sleeps through a long interval, even if the next burst shortens it.
+     */
+    int onYoungCollection(boolean isPeriodic, long newHeapBytes, long usedBytes) {
+        boolean isUsual = isPeriodic && cleanup.interval().isEmpty();
+        cleanup.onYoungCollection(isPeriodic, usedBytes);
+        return intervalFactorAfter(isUsual, newHeapBytes, usedBytes);
     }
 
     /**

@@ -28,4 +28,14 @@ class IdleCollectionsTest {
         assertThat(collections.intervalFactorAfter(false, 808L << 20, 512L << 20)).isEqualTo(4);
         assertThat(collections.intervalFactorAfter(false, 1600L << 20, 512L << 20)).isEqualTo(1);
     }
+
+    @Test
+    void theCleanupAfterABurstDoesNotSpaceOutLaterCollections() {
+        var afterBurst = new IdleCollections();
+        var _ = afterBurst.onYoungCollection(false, 500L << 20, 300L << 20);
+
+        for (int step = 0; step < 5; step++) {
+            assertThat(afterBurst.onYoungCollection(true, 500L << 20, 100L << 20)).isEqualTo(1);
+        }
+    }
 }
