@@ -460,11 +460,17 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                         reading.orElseThrow(),
                         key -> runsAlone(key, context.desiredState()));
         warnOfUnreadableRoutes(context, snapshot);
+        publish(corrected);
+        return true;
+    }
+
+    /** Makes an observation the member's view, and warns if its inventory is refused. */
+    private void publish(MemberView.Observation observation) {
         String previousReason = statusCache.view(connection.member()).quarantineReason();
         statusCache.update(
                 connection.member(),
                 view ->
-                        view.withObservation(corrected)
+                        view.withObservation(observation)
                                 .withTruncatedNamespaces(truncatedNamespaces()));
         current = true;
         String quarantineReason = statusCache.view(connection.member()).quarantineReason();
@@ -473,7 +479,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
                     "ReportQuarantined",
                     "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
-        return true;
     }
 
     private SummarySource.Reading readPods(Context context, MemberView view, Instant now) {

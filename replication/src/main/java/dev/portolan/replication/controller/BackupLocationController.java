@@ -62,9 +62,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -242,12 +244,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             status = status.withAccepted(location.identity(access));
             Duration delay = RESYNC;
             if (location.spec().controlCluster().isEmpty()) {
-                status =
-                        status.withConditions(
-                                status.conditions().stream()
-                                        .filter(condition ->
-                                                !condition.type().equals(CONTROL_BACKED_UP))
-                                        .toList());
+                status = without(status, CONTROL_BACKED_UP);
             } else if (awaitsMembers() || isStale()) {
                 delay = RETRY;
             } else if (status.accepted().equals(location.status().accepted())) {
@@ -272,15 +269,11 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             if (expireOneOrphan(stored, bucket, access, scratch, all)) {
                 delay = Comparators.min(delay, Duration.ofSeconds(1));
             }
+            String message = access + " responds, and accepts the key";
             status =
                     with(
                             status,
-                            Condition.of(
-                                    BackupLocation.READY,
-                                    true,
-                                    "Accepted",
-                                    access + " responds, and accepts the key",
-                                    now()));
+                            Condition.of(BackupLocation.READY, true, "Accepted", message, now()));
             return ReconcileResult.write(
                             Stream.concat(writes.stream(), statusWrite(stored, status).stream())
                                     .toList())
@@ -303,13 +296,14 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         if (retention == null || awaitsMembers() || ControlState.in(ports.store()).isPaused()) {
             return false;
         }
+        Set<String> beingRestored = sourcesOfOpenRestores();
         List<VolumeBackup> orphans =
                 byLocation.get(location.name()).stream()
                         .map(Listed::backup)
                         .filter(backup ->
                                 backup.status().orphanedSince().isPresent()
                                         && !hasApplication(backup.group())
-                                        && !isBeingRestored(backup))
+                                        && !beingRestored.contains(backup.application()))
                         .toList();
         // The time starts with the first deletion, so that a long list cannot use it up.
         Supplier<Instant> deadline = Suppliers.memoize(() -> now().plus(EXPIRY_TIMEOUT));
@@ -357,12 +351,12 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 .isPresent();
     }
 
-    private boolean isBeingRestored(VolumeBackup backup) {
+    private Set<String> sourcesOfOpenRestores() {
         return ports.list(ResourceType.RECOVERY_OPERATIONS, Namespace.NONE).stream()
                 .map(StoredObject::content)
-                .anyMatch(operation ->
-                        operation.text("spec", "restore", "backupOf").equals(backup.application())
-                                && !operation.has("status", "completionTime"));
+                .filter(operation -> !operation.has("status", "completionTime"))
+                .map(operation -> operation.text("spec", "restore", "backupOf"))
+                .collect(Collectors.toSet());
     }
 
     private static Indexes list(ObjectStore bucket, BucketAccess access, String prefix)
@@ -511,6 +505,13 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         return Optional.of(status)
                 .filter(next -> !next.equals(before))
                 .map(next -> Write.status(stored, Json.tree(next)));
+    }
+
+    private static BackupLocation.Status without(BackupLocation.Status status, String type) {
+        return status.withConditions(
+                status.conditions().stream()
+                        .filter(condition -> !condition.type().equals(type))
+                        .toList());
     }
 
     private static BackupLocation.Status with(BackupLocation.Status status, Condition condition) {
