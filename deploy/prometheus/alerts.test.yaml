@@ -117,6 +117,14 @@ tests:
           exp_annotations: {summary: "The certificate of api.tls on a expires within 14 days, or is unreadable.", runbook_url: deploy/prometheus/runbooks/PortolanCertificateExpiring.md}}]}
   - interval: 1m
     input_series:
+      - {series: 'portolan_member_credential_warning_timestamp_seconds{job="portolan",instance="a",member="fra",credential="token"}', values: 30x20}
+      - {series: 'portolan_member_credential_warning_timestamp_seconds{job="portolan",instance="a",member="lon",credential="token"}', values: 9000x20}
+    alert_rule_test:
+      - {alertname: PortolanMemberCredentialExpiring, eval_time: 4m}
+      - {alertname: PortolanMemberCredentialExpiring, eval_time: 8m, exp_alerts: [{exp_labels: {severity: warning, job: portolan, member: fra, credential: token},
+          exp_annotations: {summary: "The credential token of fra expires soon, and has not been renewed.", runbook_url: deploy/prometheus/runbooks/PortolanMemberCredentialExpiring.md}}]}
+  - interval: 1m
+    input_series:
       - {series: 'jvm_gc_collection_seconds_sum{job="portolan",instance="a"}', values: 0+20x20}
       - {series: 'jvm_gc_collection_seconds_sum{job="portolan",instance="b"}', values: 0+5x20}
     alert_rule_test:

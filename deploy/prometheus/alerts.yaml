@@ -101,6 +101,13 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.setting }} on {{ $labels.instance }} expires within 14 days, or is unreadable."
           runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanCertificateExpiring.md'
+      - alert: PortolanMemberCredentialExpiring
+        expr: max by (job, member, credential) (portolan_member_credential_warning_timestamp_seconds) < time()
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The credential {{ $labels.credential }} of {{ $labels.member }} expires soon, and has not been renewed."
+          runbook_url: '{{ or $externalLabels.portolan_runbooks "deploy/prometheus/runbooks" }}/PortolanMemberCredentialExpiring.md'
       - alert: PortolanMemoryPressure
         expr: sum by (job, instance) (rate(jvm_gc_collection_seconds_sum{job=~"portolan.*"}[5m])) > 0.25
         for: 10m

@@ -17,11 +17,11 @@ and AgentChartIT checks that both give the same objects.
 {{- with .Values.kubeletDir }}
   {{- $_ := set $arguments "DaemonSet" (append $arguments.DaemonSet (printf "--kubelet-dir=%s" .)) }}
 {{- end }}
-{{- if eq .Values.mode "Pull" }}
-  {{- $files = append $files "pull" }}
-  {{- range .Values.controlNodes }}
-    {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--control=%s" .)) }}
-  {{- end }}
+{{- range .Values.controlNodes }}
+  {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--control=%s" .)) }}
+{{- end }}
+{{- if eq .Values.mode "Push" }}
+  {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--pushed-by=%s" .Values.federation)) }}
 {{- end }}
 {{- if .Values.operators }}
   {{- $files = append $files "operators" }}

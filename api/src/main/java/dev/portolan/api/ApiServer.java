@@ -172,8 +172,7 @@ public final class ApiServer implements AutoCloseable {
                                 List.of());
         ClientConnection connection = ClientConnection.of(request);
         boolean isValid =
-                !chain.isEmpty()
-                        && security.authenticator().refusalOf(chain.getFirst()).get().isEmpty();
+                !chain.isEmpty() && security.authenticator().refusalOf(chain).get().isEmpty();
         if (connection.beginRequest(isValid ? client : UserIdentity.ANONYMOUS)) {
             RequestAudit audit =
                     security.audit().begin(request, new AuthenticationResult.Authenticated(client));

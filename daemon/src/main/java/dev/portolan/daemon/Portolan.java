@@ -29,6 +29,7 @@ import dev.portolan.cli.command.TakeOverCommand;
 import dev.portolan.cli.command.UnjoinCommand;
 import dev.portolan.cli.command.WhatIfCommand;
 import dev.portolan.daemon.command.AgentCommand;
+import dev.portolan.daemon.command.AuthorityCommand;
 import dev.portolan.daemon.command.BackupCommand;
 import dev.portolan.daemon.command.ConfigCommand;
 import dev.portolan.daemon.command.DaemonCommand;
@@ -99,6 +100,7 @@ public final class Portolan {
                     NodesCommand.class,
                     BackupCommand.class,
                     EncryptionCommand.class,
+                    AuthorityCommand.class,
                     RevokeCommand.class,
                     PauseCommand.class,
                     TakeOverCommand.class,

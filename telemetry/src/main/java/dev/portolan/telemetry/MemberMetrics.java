@@ -3,6 +3,7 @@ package dev.portolan.telemetry;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberAlert;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberCredential;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.telemetry.GaugeSamples.Family;
@@ -52,6 +53,15 @@ final class MemberMetrics {
                     "portolan_member_round_trip_seconds",
                     "Median round-trip time to each of the first three peers by name.");
 
+    private static final Family CREDENTIAL_EXPIRY =
+            new Family(
+                    "portolan_member_credential_expiry_timestamp_seconds",
+                    "Unix time at which a member's token or certificate expires.");
+    private static final Family CREDENTIAL_WARNING =
+            new Family(
+                    "portolan_member_credential_warning_timestamp_seconds",
+                    "Unix time from which that credential should have been replaced.");
+
     /** Enough to tell a slow member from a slow peer, without a series for every pair. */
     private static final int MAX_PEERS = 3;
 
@@ -67,6 +77,12 @@ final class MemberMetrics {
                 .filter(condition -> !condition.reason().equals("NoAgent"))
                 .ifPresent(condition -> samples.add(AGENT_READY, labels, condition.isTrue()));
         samples.add(UNREACHABLE_PEERS, labels, member.status().unreachable().size());
+        for (MemberCredential credential : member.status().credentials()) {
+            Labels named = labels.add("credential", credential.name());
+            samples.add(CREDENTIAL_EXPIRY, named, (double) credential.expires().getEpochSecond());
+            samples.add(
+                    CREDENTIAL_WARNING, named, (double) credential.warnAfter().getEpochSecond());
+        }
         for (MemberAlert.State state : MemberAlert.State.values()) {
             samples.add(
                     ALERTS,

@@ -10,6 +10,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.SecretReference;
+import dev.portolan.model.control.NodeCertificates;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.OverridePolicy;
@@ -206,6 +207,9 @@ public final class WriteAuthorizer {
         }
         if (key.equals(RevocationList.KEY) || key.equals(RevocationList.VOLUME_AGENTS_KEY)) {
             requireClusterAdmin(caller, key, "it lists the revoked certificates");
+        }
+        if (key.equals(NodeCertificates.KEY)) {
+            requireClusterAdmin(caller, key, "it lists the authorities that agents trust");
         }
         if (RolloutSnapshot.isKey(key)) {
             requireClusterAdmin(

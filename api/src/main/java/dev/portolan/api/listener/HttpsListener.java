@@ -7,14 +7,13 @@ import dev.portolan.model.net.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.TrustOptions;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,7 +171,7 @@ public final class HttpsListener implements AutoCloseable {
         List<X509Certificate> chain = peerCertificates(connection);
         if (!chain.isEmpty()) {
             ClientConnection.of(connection)
-                    .abortOnceRefused(security.authenticator().refusalOf(chain.getFirst()));
+                    .abortOnceRefused(security.authenticator().refusalOf(chain));
         }
     }
 
@@ -197,9 +196,7 @@ public final class HttpsListener implements AutoCloseable {
                 .setUseAlpn(true)
                 .setSslEngineOptions(new ConnectionLimits().tlsEngine())
                 .setKeyCertOptions(KeyCertOptions.wrap(endpoint.createKeyManager()))
-                .setTrustOptions(
-                        new PemTrustOptions()
-                                .addCertValue(Buffer.buffer(endpoint.authority().certificatePem())))
+                .setTrustOptions(TrustOptions.wrap(endpoint.authority().trustManager()))
                 .setClientAuth(ClientAuth.REQUEST)
                 .setTcpKeepAlive(true)
                 .setReuseAddress(true);

@@ -1,113 +1,93 @@
 package dev.portolan.api.security;
 
-import com.google.common.hash.Hashing;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.TlsIdentity;
 
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.CertIOException;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Date;
 import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.X509TrustManager;
 
 /**
- * The certificate authority of a control cluster or a member cluster. Issues server, client, node
- * and agent certificates. Its key is stored in a directory or only in memory.
+ * The {@link Authority} of a control cluster or a member cluster, as a node uses it. Issues server,
+ * client, node and agent certificates. Its keys are stored in a directory or only in memory.
  *
  * <p>Thread-safe. Generating a client key takes about 100 ms.
  */
 public final class CertificateAuthority {
-    private static final Duration CA_VALIDITY = Duration.ofDays(3650);
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthority.class);
     private static final Duration ISSUED_VALIDITY = Duration.ofDays(365);
     private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
 
     /** Certificates are backdated by this amount, for clients whose clocks are behind. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-    private enum KeyType {
-        /** Used for authorities and servers. Generating a key takes a few milliseconds. */
-        EC("EC", 256),
-        /** Used for clients, because some client libraries read only RSA keys. */
-        RSA("RSA", 2048);
+    private static final int MAX_CACHED_CHAIN_BYTES = 4 << 20;
 
-        private final String algorithm;
-        private final int bits;
-
-        KeyType(String algorithm, int bits) {
-            this.algorithm = algorithm;
-            this.bits = bits;
+    /**
+     * The keys in use.
+     *
+     * @param verdicts whether the trust manager accepts each recent client chain
+     */
+    private record Keys(
+            Authority authority,
+            List<TlsIdentity> trusted,
+            X509TrustManager trustManager,
+            Cache<List<X509Certificate>, Boolean> verdicts) {
+        static Keys of(Authority authority, Instant now) {
+            return new Keys(
+                    authority,
+                    authority.trusted(now),
+                    (X509TrustManager)
+                            Pem.trustManagers("the authority", authority.trustedPem(now))
+                                    .getTrustManagers()[0],
+                    CacheBuilder.newBuilder()
+                            .maximumWeight(MAX_CACHED_CHAIN_BYTES)
+                            .weigher((List<X509Certificate> chain, Boolean _) ->
+                                    Pem.encode(chain).length())
+                            .build());
         }
     }
 
-    private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final X509Certificate certificate;
-    private final PrivateKey key;
     private final InstantSource clock;
 
-    private CertificateAuthority(X509Certificate certificate, PrivateKey key, InstantSource clock) {
-        this.certificate = certificate;
-        this.key = key;
+    // written under this
+    private volatile Keys keys;
+
+    private CertificateAuthority(Authority authority, InstantSource clock) {
         this.clock = clock;
+        keys = Keys.of(authority, clock.instant());
     }
 
     /** Creates a self-signed certificate authority that is not persisted. */
     public static CertificateAuthority inMemory(String name, InstantSource clock) {
-        KeyPair keyPair = generateKeyPair(KeyType.EC);
-        X500Name subject = new X500Name("CN=" + name);
-        Instant now = clock.instant();
-        try {
-            JcaX509v3CertificateBuilder builder =
-                    builder(subject, now.plus(CA_VALIDITY), now, subject, keyPair.getPublic());
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
-            int usage = KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature;
-            builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
-            var keyId = new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keyPair.getPublic());
-            builder.addExtension(Extension.subjectKeyIdentifier, false, keyId);
-            return new CertificateAuthority(
-                    sign(builder, keyPair.getPrivate()), keyPair.getPrivate(), clock);
-        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new CertificateAuthorityException(
-                    "cannot create the certificate authority " + name, e);
-        }
+        return new CertificateAuthority(Authority.create(name, clock.instant()), clock);
     }
 
     /**
-     * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them with owner-only
-     * permissions if neither exists.
+     * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them if neither exists.
      *
      * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be
      *     read or written
@@ -116,44 +96,92 @@ public final class CertificateAuthority {
      */
     public static CertificateAuthority loadOrCreate(
             Path directory, String name, InstantSource clock) {
-        Path certificateFile = directory.resolve("ca.crt");
-        Path keyFile = directory.resolve("ca.key");
-        boolean hasCertificate = Files.exists(certificateFile);
-        if (hasCertificate != Files.exists(keyFile)) {
-            throw new CertificateAuthorityException(
-                    (hasCertificate ? keyFile : certificateFile)
-                            + " is missing although "
-                            + (hasCertificate ? certificateFile : keyFile)
-                            + " exists: restore it, or remove both to create a new certificate"
-                            + " authority");
+        var files = new AuthorityFiles(directory);
+        if (!files.exist()) {
+            files.write(Authority.create(name, clock.instant()));
         }
-        if (hasCertificate) {
-            TlsIdentity stored =
-                    TlsIdentity.parse(
-                            certificateFile + " with " + keyFile,
-                            PrivateFiles.read(certificateFile),
-                            PrivateFiles.read(keyFile));
-            return new CertificateAuthority(stored.leaf(), stored.key(), clock);
-        }
-        CertificateAuthority created = inMemory(name, clock);
-        PrivateFiles.write(keyFile, Pem.encode(created.key));
-        PrivateFiles.write(certificateFile, Pem.encode(created.certificate));
-        return created;
+        return new CertificateAuthority(files.read(), clock);
     }
 
     /**
-     * Returns 32 secret bytes for a purpose. They are the same wherever this authority is loaded.
+     * Switches to the keys that a rotation has stored.
+     *
+     * @throws CertificateAuthorityException if they are those of another authority
      */
-    byte[] deriveKey(String purpose) {
-        // The encoding of an EC key has optional parts, which may differ between a new and a loaded
-        // key.
-        byte[] secret = key instanceof ECPrivateKey ec ? ec.getS().toByteArray() : key.getEncoded();
-        return Hashing.hmacSha256(secret).hashString(purpose, StandardCharsets.UTF_8).asBytes();
+    public synchronized void update(Authority next) {
+        if (!Authority.lineageOf(next.signer().leaf())
+                .equals(Authority.lineageOf(keys.authority().signer().leaf()))) {
+            throw new CertificateAuthorityException(
+                    "ca.crt is now that of another federation, and is not used: put the earlier"
+                            + " files back");
+        }
+        if (!next.equals(keys.authority())) {
+            keys = Keys.of(next, clock.instant());
+            LOG.info(
+                    "event=authority-loaded generation={} overlap={}",
+                    next.generation(),
+                    keys.trusted().size() > 1);
+        }
     }
 
-    /** Returns the CA certificate that clients must trust, as PEM. */
+    private Keys keys() {
+        Instant now = clock.instant();
+        Keys current = keys;
+        Authority authority = current.authority().renewIfDue(now);
+        if (authority.trusted(now).equals(current.trusted())) {
+            return current;
+        }
+        synchronized (this) {
+            keys = Keys.of(keys.authority().renewIfDue(now), now);
+            return keys;
+        }
+    }
+
+    /** Returns the authority that signs and, during an overlap, its predecessor. */
+    List<TlsIdentity> trusted() {
+        return keys().trusted();
+    }
+
+    /** Returns the CA certificates that clients must trust, as PEM. */
     public String certificatePem() {
-        return Pem.encode(certificate);
+        return Pem.encode(trusted().stream().map(TlsIdentity::leaf).toList());
+    }
+
+    /** Returns a trust manager that follows rotations. */
+    public X509TrustManager trustManager() {
+        return new X509TrustManager() {
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String authType)
+                    throws CertificateException {
+                keys().trustManager().checkClientTrusted(chain, authType);
+            }
+
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String authType)
+                    throws CertificateException {
+                keys().trustManager().checkServerTrusted(chain, authType);
+            }
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return keys().trustManager().getAcceptedIssuers();
+            }
+        };
+    }
+
+    /**
+     * Returns the reason to refuse a client's chain that TLS has once accepted. Connections and
+     * resumed sessions outlive an overlap. Only the first call for a chain checks signatures.
+     */
+    public Optional<String> refusal(List<X509Certificate> chain) {
+        Keys current = keys();
+        boolean isTrusted =
+                current.verdicts()
+                        .asMap()
+                        .computeIfAbsent(chain, _ -> Pem.trusts(current.trustManager(), chain));
+        return isTrusted
+                ? Optional.empty()
+                : Optional.of("the certificate's authority is no longer trusted");
     }
 
     /**
@@ -168,8 +196,12 @@ public final class CertificateAuthority {
                 names.stream()
                         .map(CertificateAuthority::alternativeName)
                         .toArray(GeneralName[]::new);
-        var purposes = new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth);
-        return issue(KeyType.EC, subject, purposes, alternativeNames);
+        return issue(
+                profile(
+                        subject,
+                        ISSUED_VALIDITY,
+                        List.of(KeyPurposeId.id_kp_serverAuth),
+                        alternativeNames));
     }
 
     /**
@@ -180,13 +212,13 @@ public final class CertificateAuthority {
      */
     public IssuedCertificate issueNode(URI name) {
         return issue(
-                KeyType.EC,
-                new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, name.toString()).build(),
-                new ExtendedKeyUsage(
-                        new KeyPurposeId[] {
-                            KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                        }),
-                new GeneralName(GeneralName.uniformResourceIdentifier, name.toString()));
+                profile(
+                        new X500NameBuilder(BCStyle.INSTANCE)
+                                .addRDN(BCStyle.CN, name.toString())
+                                .build(),
+                        ISSUED_VALIDITY,
+                        List.of(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
+                        new GeneralName(GeneralName.uniformResourceIdentifier, name.toString())));
     }
 
     /** Issues a client certificate with the user as common name and the groups as organizations. */
@@ -194,8 +226,12 @@ public final class CertificateAuthority {
         X500NameBuilder subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, identity.user());
         identity.groups().forEach(group -> subject.addRDN(BCStyle.O, group));
-        return issue(
-                KeyType.RSA, subject.build(), new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
+        KeyPair key = Authority.newKey("RSA", 2048); // Some client libraries read only RSA keys.
+        var profile =
+                profile(subject.build(), ISSUED_VALIDITY, List.of(KeyPurposeId.id_kp_clientAuth));
+        return new IssuedCertificate(
+                Pem.encode(keys().authority().sign(key.getPublic(), profile)),
+                Pem.encode(key.getPrivate()));
     }
 
     /**
@@ -203,96 +239,51 @@ public final class CertificateAuthority {
      * Raft peers all reject its name, {@code portolan://members/NAME/agent}.
      */
     public String issueAgent(ClusterName member, PublicKey agentKey) {
-        return signCertificate(
-                agentKey,
-                AGENT_VALIDITY,
-                new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, "portolan-agent").build(),
-                new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth),
-                new GeneralName(
-                        GeneralName.uniformResourceIdentifier,
-                        "portolan://members/" + member + "/agent"));
+        var profile =
+                profile(
+                        new X500Name("CN=portolan-agent"),
+                        AGENT_VALIDITY,
+                        List.of(KeyPurposeId.id_kp_clientAuth),
+                        new GeneralName(
+                                GeneralName.uniformResourceIdentifier,
+                                "portolan://members/" + member + "/agent"));
+        return Pem.encode(keys().authority().sign(agentKey, profile));
     }
 
     /**
-     * Returns true after two thirds of an issued certificate's lifetime, or if the clock is before
-     * its start.
+     * Returns true after a rotation, after two thirds of an issued certificate's lifetime, or if
+     * the clock is before its start.
      */
     boolean isDueForRenewal(X509Certificate issued) {
         Instant now = clock.instant();
-        return now.isBefore(issued.getNotBefore().toInstant())
+        return !issued.getIssuerX500Principal()
+                        .equals(trusted().getFirst().leaf().getSubjectX500Principal())
+                || now.isBefore(issued.getNotBefore().toInstant())
                 || now.isAfter(
                         issued.getNotAfter().toInstant().minus(ISSUED_VALIDITY.dividedBy(3)));
     }
 
-    private IssuedCertificate issue(
-            KeyType keyType,
-            X500Name subject,
-            ExtendedKeyUsage purposes,
-            GeneralName... alternativeNames) {
-        KeyPair keyPair = generateKeyPair(keyType);
-        return new IssuedCertificate(
-                signCertificate(
-                        keyPair.getPublic(), ISSUED_VALIDITY, subject, purposes, alternativeNames),
-                Pem.encode(keyPair.getPrivate()));
+    private IssuedCertificate issue(Authority.Profile profile) {
+        TlsIdentity issued = keys().authority().issue(profile);
+        return new IssuedCertificate(Pem.encode(issued.chain()), Pem.encode(issued.key()));
     }
 
-    private String signCertificate(
-            PublicKey publicKey,
-            Duration validity,
+    private Authority.Profile profile(
             X500Name subject,
-            ExtendedKeyUsage purposes,
+            Duration validity,
+            List<KeyPurposeId> purposes,
             GeneralName... alternativeNames) {
         Instant now = clock.instant();
-        try {
-            var issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-            JcaX509v3CertificateBuilder builder =
-                    builder(issuer, now.plus(validity), now, subject, publicKey);
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
-            int usage = KeyUsage.digitalSignature | KeyUsage.keyEncipherment;
-            builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
-            builder.addExtension(Extension.extendedKeyUsage, false, purposes);
-            var keyId = new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate);
-            builder.addExtension(Extension.authorityKeyIdentifier, false, keyId);
-            if (alternativeNames.length > 0) {
-                var names = new GeneralNames(alternativeNames);
-                builder.addExtension(Extension.subjectAlternativeName, false, names);
-            }
-            return Pem.encode(sign(builder, key));
-        } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new CertificateAuthorityException("cannot issue a certificate for " + subject, e);
-        }
-    }
-
-    private static JcaX509v3CertificateBuilder builder(
-            X500Name issuer, Instant notAfter, Instant now, X500Name subject, PublicKey publicKey) {
-        return new JcaX509v3CertificateBuilder(
-                issuer,
-                new BigInteger(64, RANDOM).setBit(63),
-                Date.from(now.minus(CLOCK_SKEW)),
-                Date.from(notAfter),
+        return new Authority.Profile(
                 subject,
-                publicKey);
-    }
-
-    private static X509Certificate sign(JcaX509v3CertificateBuilder builder, PrivateKey key)
-            throws GeneralSecurityException, OperatorCreationException {
-        String signature = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
-        return new JcaX509CertificateConverter()
-                .getCertificate(builder.build(new JcaContentSignerBuilder(signature).build(key)));
+                now.minus(CLOCK_SKEW),
+                now.plus(validity),
+                purposes,
+                List.of(alternativeNames));
     }
 
     private static GeneralName alternativeName(String name) {
         boolean isIpAddress = name.indexOf(':') >= 0 || name.matches("[0-9.]+");
         return new GeneralName(isIpAddress ? GeneralName.iPAddress : GeneralName.dNSName, name);
-    }
-
-    private static KeyPair generateKeyPair(KeyType keyType) {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(keyType.algorithm);
-            generator.initialize(keyType.bits, RANDOM);
-            return generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no " + keyType, e);
-        }
     }
 }

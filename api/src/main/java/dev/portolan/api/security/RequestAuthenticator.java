@@ -114,7 +114,7 @@ public final class RequestAuthenticator {
         }
         AuthenticationResult result = authenticateCertificate(chain.getFirst());
         return certificates
-                .refusal(chain.getFirst(), userOf(result))
+                .refusal(chain, userOf(result))
                 .<AuthenticationResult>map(AuthenticationResult.Rejected::new)
                 .orElse(result);
     }
@@ -122,9 +122,9 @@ public final class RequestAuthenticator {
     /**
      * Returns a supplier of the current reason to refuse a user's, node's or agent's certificate.
      */
-    public Supplier<Optional<String>> refusalOf(X509Certificate certificate) {
-        Optional<String> user = userOf(authenticateCertificate(certificate));
-        return () -> certificates.refusal(certificate, user);
+    public Supplier<Optional<String>> refusalOf(List<X509Certificate> chain) {
+        Optional<String> user = userOf(authenticateCertificate(chain.getFirst()));
+        return () -> certificates.refusal(chain, user);
     }
 
     private static Optional<String> userOf(AuthenticationResult result) {

@@ -14,6 +14,8 @@ import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.MACVerifier;
 
+import dev.portolan.model.control.NodeCertificates;
+import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -29,6 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.security.interfaces.ECPrivateKey;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +49,7 @@ import java.util.stream.Stream;
  * ServiceAccount or bound object is deleted. Thread-safe.
  *
  * <p>The signing key is derived from the certificate authority's key, which every control node has,
- * so tokens survive restarts and need no key distribution.
+ * so tokens survive restarts and need no key distribution. They end with the overlap of a rotation.
  */
 public final class ServiceAccountTokens {
     /** The issuer, and the audience of tokens for this API. */
@@ -65,8 +68,7 @@ public final class ServiceAccountTokens {
     /** The claim with the revision at which the token's objects are known to exist. */
     private static final String REVISION_CLAIM = "portolan.dev/revision";
 
-    private final MACSigner signer;
-    private final MACVerifier verifier;
+    private final CertificateAuthority authority;
     private final ResourceStore store;
     private final InstantSource clock;
     private final Duration maxLifetime;
@@ -75,11 +77,13 @@ public final class ServiceAccountTokens {
      * The claims of tokens with a valid signature, by the token's SHA-256. A client sends one token
      * with many requests.
      */
-    private final Cache<HashCode, Document> signed =
+    private final Cache<HashCode, Signed> signed =
             CacheBuilder.newBuilder()
                     .maximumWeight(MAX_CACHED_BYTES)
-                    .weigher((HashCode _, Document claims) -> (int) claims.treeBytes())
+                    .weigher((HashCode _, Signed token) -> (int) token.claims().treeBytes())
                     .build();
+
+    private record Signed(Document claims, TlsIdentity signer) {}
 
     /**
      * A valid token.
@@ -93,13 +97,7 @@ public final class ServiceAccountTokens {
             ResourceStore store,
             InstantSource clock,
             Duration maxLifetime) {
-        byte[] key = authority.deriveKey("service-account-tokens");
-        try {
-            this.signer = new MACSigner(key);
-            this.verifier = new MACVerifier(key);
-        } catch (JOSEException e) {
-            throw new IllegalStateException("cannot use the key for ServiceAccount tokens", e);
-        }
+        this.authority = authority;
         this.store = store;
         this.clock = clock;
         this.maxLifetime = maxLifetime;
@@ -138,11 +136,34 @@ public final class ServiceAccountTokens {
                                 .put("uid", object.content().uid()));
         var token = new JWSObject(HEADER, new Payload(claims.toString()));
         try {
-            token.sign(signer);
+            token.sign(new MACSigner(keyOf(signer())));
         } catch (JOSEException e) {
             throw new IllegalStateException("cannot sign a ServiceAccount token", e);
         }
         return token.serialize();
+    }
+
+    /** Returns the newest authority that all nodes have, so that each of them accepts the token. */
+    private TlsIdentity signer() {
+        List<TlsIdentity> trusted = authority.trusted();
+        boolean isAhead =
+                trusted.size() > 1
+                        && !NodeCertificates.of(store.localContent(NodeCertificates.KEY))
+                                .lacking(trusted.getFirst().leaf())
+                                .isEmpty();
+        return isAhead ? trusted.getLast() : trusted.getFirst();
+    }
+
+    private static byte[] keyOf(TlsIdentity authority) {
+        // The encoding of an EC key has optional parts, which may differ between a new and a loaded
+        // key.
+        byte[] secret =
+                authority.key() instanceof ECPrivateKey ec
+                        ? ec.getS().toByteArray()
+                        : authority.key().getEncoded();
+        return Hashing.hmacSha256(secret)
+                .hashString("service-account-tokens", StandardCharsets.UTF_8)
+                .asBytes();
     }
 
     /**
@@ -218,20 +239,27 @@ public final class ServiceAccountTokens {
             return Optional.empty();
         }
         HashCode digest = Hashing.sha256().hashString(token, StandardCharsets.UTF_8);
+        List<TlsIdentity> trusted = authority.trusted();
         return Optional.ofNullable(signed.getIfPresent(digest))
+                .filter(known -> trusted.contains(known.signer()))
                 .or(() -> {
-                    Optional<Document> claims = verifySignature(token);
-                    claims.ifPresent(valid -> signed.put(digest, valid));
-                    return claims;
-                });
+                    Optional<Signed> verified = verifySignature(token, trusted);
+                    verified.ifPresent(valid -> signed.put(digest, valid));
+                    return verified;
+                })
+                .map(Signed::claims);
     }
 
-    private Optional<Document> verifySignature(String token) {
+    private static Optional<Signed> verifySignature(String token, List<TlsIdentity> signers) {
         try {
             JWSObject parsed = JWSObject.parse(token);
-            return parsed.verify(verifier)
-                    ? Optional.of(Document.parse(parsed.getPayload().toBytes()))
-                    : Optional.empty();
+            for (TlsIdentity signer : signers) {
+                if (parsed.verify(new MACVerifier(keyOf(signer)))) {
+                    return Optional.of(
+                            new Signed(Document.parse(parsed.getPayload().toBytes()), signer));
+                }
+            }
+            return Optional.empty();
         } catch (ParseException | JOSEException malformed) {
             return Optional.empty();
         }

@@ -12,10 +12,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Tests managed gateways on the lab's separate networks; {@code scripts/gateway-story} runs it. The
@@ -427,6 +432,81 @@ class GatewayIT {
         assertThat(federation.join("beta").err()).contains("keep it with --gateway managed");
         federation.join("beta", "--gateway=managed").success();
         awaitRoutes();
+    }
+
+    @Test
+    void allThreeAuthoritiesRotateUnderTrafficAndDatabaseWrites(@TempDir Path directory)
+            throws IOException {
+        federation.join("beta", "--mode=pull").success();
+        LabKubectl unchanged =
+                federation.kubectl(
+                        Files.copy(federation.controlKubeconfig(1), directory.resolve("old")));
+        try (var postgres =
+                new ProtectedPostgres(
+                        federation, Map.ofEntries(ProtectedPostgres.ON_ALPHA_OR_BETA))) {
+            postgres.start();
+            awaitRoutes();
+            String pod =
+                    postgres.onPrimary()
+                            .field(
+                                    "pod/postgres-0",
+                                    "{.metadata.uid} {.status.containerStatuses[*].restartCount}");
+            Instant start = Instant.now();
+            List<String> answers =
+                    callsDuring(() -> {
+                        for (String step : List.of("rotate", "end-overlap")) {
+                            String since = "--since-time=" + Instant.now();
+                            federation
+                                    .portolan(
+                                            "authority",
+                                            step,
+                                            "control",
+                                            "--pki=" + LabLayout.HOME.resolve("data/pki"))
+                                    .success();
+                            federation.portolan("authority", step, "volumes").success();
+                            federation.portolan("authority", step, "gateways").success();
+                            LabFederation.MEMBERS.forEach(member ->
+                                    eventually(() -> {
+                                        unchanged.run("get", "pods", "-n", NAMESPACE);
+                                        assertThat(logsOf(member, "portolan-volumes", since))
+                                                .contains("certificate-reloaded");
+                                        assertThat(logsOf(member, "portolan-gateway", since))
+                                                .contains("gateway-configured");
+                                    }));
+                            eventually(() ->
+                                    assertThat(federation.portolan("authority", "status").success())
+                                            .doesNotContain("generation 1"));
+                            postgres.awaitCopyOfNow();
+                        }
+                    });
+
+            assertThat(federation.portolan("authority", "status").success())
+                    .doesNotContain("still trusted");
+            assertThat(answers).hasSizeGreaterThan(100).containsOnly("beta");
+            assertThat(
+                            postgres.onPrimary()
+                                    .field(
+                                            "pod/postgres-0",
+                                            "{.metadata.uid}"
+                                                + " {.status.containerStatuses[*].restartCount}"))
+                    .isEqualTo(pod);
+            assertThat(postgres.newlyLost()).isEmpty();
+            System.out.printf(
+                    "%d calls; longest time between two commits: %s%n",
+                    answers.size(), postgres.longestGapSince(start));
+            assertThat(postgres.longestGapSince(start)).isLessThan(Duration.ofSeconds(10));
+
+            System.out.println(federation.portolan("doctor").out());
+        } finally {
+            federation.join("beta", "--mode=push").success();
+        }
+    }
+
+    private String logsOf(String member, String application, String since) {
+        return federation
+                .member(member)
+                .in("portolan-system")
+                .run("logs", "-l", "app.kubernetes.io/name=" + application, "--tail=-1", since);
     }
 
     /**

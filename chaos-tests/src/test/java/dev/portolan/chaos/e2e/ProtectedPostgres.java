@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * The PostgreSQL of {@code deploy/examples}, protected, with a client in every member that commits
@@ -406,5 +408,16 @@ final class ProtectedPostgres implements AutoCloseable {
         namespace.delete();
         federation.control().run("delete", "replicationpolicy/ten-seconds", "--ignore-not-found");
         federation.removeVolumeAgents();
+    }
+
+    /** Returns the longest time between two commits after a point in time. */
+    Duration longestGapSince(Instant start) {
+        return commits.all().stream()
+                .map(CommitLog.Commit::time)
+                .filter(start::isBefore)
+                .gather(Gatherers.windowSliding(2))
+                .map(pair -> Duration.between(pair.getFirst(), pair.getLast()))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 }

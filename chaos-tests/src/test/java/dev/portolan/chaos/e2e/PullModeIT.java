@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -70,6 +72,29 @@ class PullModeIT {
                 web.awaitResponsesFrom("alpha", "alpha", "beta", "gamma");
             }
         });
+    }
+
+    @Test
+    void anAgentInPushModeReplacesATokenThatTheMemberRefuses() {
+        federation
+                .control()
+                .in("portolan-system")
+                .run("patch", "secret", "member-beta", "-p", "stringData: {token: expired}");
+
+        eventually(() ->
+                assertThat(federation.condition("beta", "Ready")).contains("CredentialsInvalid"));
+        eventually(
+                Duration.ofMinutes(2),
+                () -> assertThat(federation.condition("beta", "Ready")).startsWith("True"));
+        eventually(() ->
+                assertThat(
+                                Instant.parse(
+                                        federation
+                                                .control()
+                                                .field(
+                                                        "membercluster/beta",
+                                                        "{.status.credentials[?(@.name=='token')].expires}")))
+                        .isAfter(Instant.now().plus(Duration.ofDays(29))));
     }
 
     @Test

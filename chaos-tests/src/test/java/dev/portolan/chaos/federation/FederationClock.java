@@ -17,6 +17,7 @@ final class FederationClock extends Ticker implements InstantSource {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     private final VirtualTime time = new VirtualTime();
+    private Duration jumped = Duration.ZERO;
 
     @Override
     public long read() {
@@ -25,7 +26,16 @@ final class FederationClock extends Ticker implements InstantSource {
 
     @Override
     public Instant instant() {
-        return START.plusNanos(time.now());
+        return START.plusNanos(time.now()).plus(jumped);
+    }
+
+    /** Moves every wall clock ahead, and leaves the monotonic clocks. */
+    void jump(Duration duration) {
+        jumped = jumped.plus(duration);
+    }
+
+    Duration jumped() {
+        return jumped;
     }
 
     Duration elapsed() {

@@ -2,6 +2,8 @@ package dev.portolan.chaos.federation;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.model.cluster.ClusterName;
@@ -37,6 +39,10 @@ final class VirtualAgents {
 
     private final Map<ClusterName, VirtualMember> members = new TreeMap<>();
     private final Map<ResourceKey, VirtualVolumeGroup> groups = new TreeMap<>();
+
+    /** The last sample of each pair. An agent keeps it while the peer does not answer. */
+    private final Table<ClusterName, ClusterName, LatencySample> samples = TreeBasedTable.create();
+
     private final FederationClock clock;
     private final UserIntent intent;
     private final RandomGenerator random;
@@ -61,12 +67,14 @@ final class VirtualAgents {
         member.put(
                 AgentObjects.HEARTBEAT,
                 lease -> lease.withObject("/spec").put("renewTime", clock.instant().toString()));
-        List<LatencySample> latency = new ArrayList<>();
+
         List<ClusterName> unreachable = new ArrayList<>();
         for (ClusterName peer : Sets.difference(members.keySet(), Set.of(member.name))) {
             if (member.reaches(members.get(peer))) {
                 int millis = member.latencyMillis + members.get(peer).latencyMillis;
-                latency.add(
+                samples.put(
+                        member.name,
+                        peer,
                         new LatencySample(
                                 peer,
                                 millis,
@@ -76,6 +84,10 @@ final class VirtualAgents {
             } else {
                 unreachable.add(peer);
             }
+        }
+        List<LatencySample> latency = List.copyOf(samples.row(member.name).values());
+        if (member.lies) {
+            unreachable.clear();
         }
         member.put(
                 AgentObjects.REPORT,
@@ -88,6 +100,9 @@ final class VirtualAgents {
     }
 
     private void runVolumeAgent(VirtualMember member) {
+        if (member.lies) {
+            return;
+        }
         for (StoredObject group : member.list(ResourceType.VOLUME_GROUPS)) {
             groups.computeIfAbsent(
                     group.key(),

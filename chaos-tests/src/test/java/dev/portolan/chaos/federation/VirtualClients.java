@@ -75,6 +75,7 @@ final class VirtualClients implements MemberClients {
         URI uri = URI.create(endpoint);
         return client(
                 uri,
+                credentials.token().orElse(""),
                 members.stream()
                         .filter(member -> member.name.value().equals(uri.getHost()))
                         .findFirst());
@@ -84,10 +85,10 @@ final class VirtualClients implements MemberClients {
     @Override
     public KubernetesClient open(
             String endpoint, MemberCredentials credentials, TunnelProxy proxy) {
-        return client(URI.create(endpoint), Optional.empty());
+        return client(URI.create(endpoint), "", Optional.empty());
     }
 
-    private KubernetesClient client(URI endpoint, Optional<VirtualMember> member) {
+    private KubernetesClient client(URI endpoint, String token, Optional<VirtualMember> member) {
         var closed = new AtomicBoolean();
         HttpClient http =
                 proxy(
@@ -98,7 +99,9 @@ final class VirtualClients implements MemberClients {
                                             new StandardHttpRequest.Builder();
                                     case "sendAsync" ->
                                             member.filter(found ->
-                                                            found.reachesControl() && !closed.get())
+                                                            found.reachesControl()
+                                                                    && found.accepts(token)
+                                                                    && !closed.get())
                                                     .flatMap(found ->
                                                             exchange(
                                                                     found,

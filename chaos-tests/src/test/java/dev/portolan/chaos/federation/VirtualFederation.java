@@ -6,6 +6,7 @@ import dev.portolan.control.store.state.RestoredState;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -327,14 +328,22 @@ final class VirtualFederation {
         }
         for (WatchEvent change : controlChanges.next()) {
             trace.add("control", change);
-            losses.observeControl(change);
+            if (members.stream()
+                    .noneMatch(member ->
+                            member.lies
+                                    && MemberCluster.key(member.name)
+                                            .equals(change.object().key()))) {
+                losses.observeControl(change);
+            }
             placements.checkDecision(change);
         }
         members.forEach(VirtualMember::step);
         uncheckedChanges.forEach((member, changes) -> {
             for (WatchEvent change : changes.next()) {
                 trace.add(member.name.value(), change);
-                losses.check(member, change);
+                if (!member.lies) {
+                    losses.check(member, change);
+                }
             }
         });
         if (isFaultFree()

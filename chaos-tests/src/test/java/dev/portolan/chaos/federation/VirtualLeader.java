@@ -230,6 +230,11 @@ final class VirtualLeader implements ControlEndpoint {
         drivers.forEach(driver -> driver.advance(Duration.ZERO));
     }
 
+    /** Makes the controllers' timers due, as if that much time had passed. */
+    void skip(Duration duration) {
+        drivers.forEach(driver -> driver.skip(duration));
+    }
+
     void loseQuorum() {
         log.close();
     }

@@ -7,15 +7,19 @@ import com.google.common.collect.Multiset;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.kube.verb.TranslationAdmission;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.TokenRenewal;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -29,15 +33,19 @@ import dev.portolan.simulator.cluster.VirtualTimeMember;
 import dev.portolan.simulator.network.CloudRegion;
 
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The API server and the faults of a {@link VirtualTimeMember} in the federation. */
 final class VirtualMember {
@@ -58,6 +66,9 @@ final class VirtualMember {
     private static final Set<ResourceType> AGENT_TYPES =
             Set.of(ResourceType.LEASES, ResourceType.VOLUME_GROUPS);
 
+    private static final String TOKEN_PATH =
+            "/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token";
+
     final ClusterName name;
     final InMemoryStore store;
     final VirtualApi api;
@@ -74,6 +85,11 @@ final class VirtualMember {
 
     /** Whether its agent counts the pods. The leader does that for the third member. */
     boolean publishesSummary;
+
+    /**
+     * Whether it is hostile. It claims to reach every peer, and no invariant protects its objects.
+     */
+    boolean lies;
 
     final FederationClock clock;
     private final VirtualTimeMember cluster;
@@ -120,7 +136,22 @@ final class VirtualMember {
                         store,
                         kinds,
                         verbs,
-                        new SimulatedMetricsServer(store, clock).routes(),
+                        Stream.concat(
+                                        new SimulatedMetricsServer(store, clock).routes().stream(),
+                                        Stream.of(
+                                                NonResourceRoute.of(
+                                                        "POST",
+                                                        TOKEN_PATH,
+                                                        _ ->
+                                                                ApiResponse.json(
+                                                                        201,
+                                                                        Json.tree(
+                                                                                Map.of(
+                                                                                        "status",
+                                                                                        Map.of(
+                                                                                                "token",
+                                                                                                newToken())))))))
+                                .toList(),
                         clock);
     }
 
@@ -137,6 +168,31 @@ final class VirtualMember {
         if (changed || !clock.instant().isBefore(wakeAt)) {
             wakeAt = cluster.step(clock.instant()).orElse(Instant.MAX);
         }
+    }
+
+    /** Returns a token with the dates of a JSON Web Token. */
+    String newToken() {
+        Instant now = clock.instant();
+        String claims =
+                Json.tree(
+                                Map.of(
+                                        "iat",
+                                        now.getEpochSecond(),
+                                        "exp",
+                                        now.plus(TokenRenewal.LIFETIME).getEpochSecond()))
+                        .toString();
+        return "header."
+                + Base64.getUrlEncoder().encodeToString(claims.getBytes(StandardCharsets.UTF_8))
+                + ".signature";
+    }
+
+    /** Returns false for an expired token from {@link #newToken}. */
+    boolean accepts(String token) {
+        return !token.startsWith("header.")
+                || clock.instant().getEpochSecond()
+                        < Document.parse(Base64.getUrlDecoder().decode(token.split("\\.", 3)[1]))
+                                .at("exp")
+                                .asLong();
     }
 
     void suffer(Fault fault, Duration duration) {

@@ -161,6 +161,11 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
 
     /** The acts inject all faults, so the agents add none. */
     @Override
+    public long jumpedMillis() {
+        return clock.jumped().toMillis();
+    }
+
+    @Override
     public boolean isFaultFree() {
         return true;
     }

@@ -2,6 +2,7 @@ package dev.portolan.cli.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
+import dev.portolan.cli.join.Authorities;
 import dev.portolan.cli.join.CallDoctor;
 import dev.portolan.cli.join.ClusterClient;
 import dev.portolan.cli.join.DoctorFinding;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Gatherers;
@@ -35,11 +37,14 @@ import java.util.stream.Gatherers;
 @Command(
         name = "doctor",
         description =
-                "Diagnoses member clusters: RBAC, CRDs, clock skew, DNS from a pod, and"
-                        + " reachability between members. With --from and --to, follows one call"
-                        + " instead. Exits with 1 if a check fails.")
+                "Diagnoses member clusters: RBAC, CRDs, clock skew, expiry of credentials, DNS from"
+                    + " a pod, and reachability between members. With --from and --to, follows one"
+                    + " call instead. Exits with 1 if a check fails.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
+
+    /** The heading of the findings that concern no member. It is not a valid name of one. */
+    private static final String CONTROL_CLUSTER = "Control cluster";
 
     @Mixin private ControlAccessOptions server;
 
@@ -102,6 +107,9 @@ public final class DoctorCommand implements Callable<Integer> {
     private Map<String, List<DoctorFinding>> examineMembers(
             MemberRegistry registry, Optional<ClusterClient> admin) {
         Map<String, List<DoctorFinding>> findings = new TreeMap<>();
+        if (name.isEmpty()) {
+            findings.put(CONTROL_CLUSTER, new Authorities(registry).examine());
+        }
         var doctor = new MemberDoctor(registry);
         name.map(registry::require).map(List::of).orElseGet(registry::members).stream()
                 .gather(
@@ -154,8 +162,7 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private static String text(Map<String, List<DoctorFinding>> findings) {
-        StringBuilder text =
-                new StringBuilder(findings.isEmpty() ? FederationStatus.NO_MEMBERS : "");
+        StringBuilder text = new StringBuilder();
         findings.forEach((member, memberFindings) -> {
             List<List<String>> rows = new ArrayList<>();
             for (DoctorFinding finding : memberFindings) {
@@ -166,6 +173,9 @@ public final class DoctorCommand implements Callable<Integer> {
             }
             text.append(member).append('\n').append(ExplainReport.table(rows));
         });
-        return text.toString();
+        return text
+                + (findings.keySet().equals(Set.of(CONTROL_CLUSTER))
+                        ? FederationStatus.NO_MEMBERS
+                        : "");
     }
 }

@@ -50,14 +50,14 @@ public final class RevokeCommand {
                 change,
                 undo,
                 _ -> RevocationList.Subject.node(name),
-                "if its directory api.pki has leaked, also replace the authority"
+                "if its directory api.pki has leaked, also rotate the authority"
                         + " (docs/guides/revocation.md)");
     }
 
     @Command(
             name = "agent",
             description =
-                    "Revokes the key of a member's agent in pull mode. The member is unreachable"
+                    "Revokes the key of a member's agent. In pull mode, the member is unreachable"
                             + " until its agent registers again.")
     void agent(
             @Mixin ChangeTracker change,
@@ -68,7 +68,8 @@ public final class RevokeCommand {
                 change,
                 undo,
                 revoker -> revoker.agentOf(name),
-                "the member is unreachable until you apply the output of `portolan join-token "
+                "in pull mode, the member is unreachable until you apply the output of `portolan"
+                        + " join-token "
                         + name
                         + "` there");
     }

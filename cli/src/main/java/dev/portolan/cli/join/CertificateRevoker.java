@@ -22,7 +22,7 @@ public record CertificateRevoker(MemberRegistry registry) {
         return RevocationList.of(registry.find(RevocationList.KEY));
     }
 
-    /** Returns the key of the agent that is registered for a member in pull mode. */
+    /** Returns the key of the agent that is registered for a member. */
     public RevocationList.Subject agentOf(ClusterName member) {
         return registry.require(member)
                 .spec()
@@ -36,10 +36,16 @@ public record CertificateRevoker(MemberRegistry registry) {
                         new ClientException(
                                 "no agent of "
                                         + member
-                                        + " has a certificate; an agent gets one only in pull mode."
-                                        + " For the volume agents, run `portolan join "
+                                        + " has registered a key. For the volume agents, run"
+                                        + " `portolan join "
                                         + member
                                         + " --rotate-volume-key`"));
+    }
+
+    /** Returns true if an agent's key, given in Base64, is revoked. */
+    boolean isRevoked(String key) {
+        return list().find(RevocationList.Subject.key(Base64.getDecoder().decode(key), ""))
+                .isPresent();
     }
 
     /** Revokes a subject as of now, by the control node's clock. */

@@ -1,6 +1,9 @@
 package dev.portolan.cli.join;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCredential;
+
+import java.time.Instant;
 
 /**
  * The result of one check of {@code portolan doctor}.
@@ -30,6 +33,16 @@ public record DoctorFinding(String check, Result result, String message, String 
 
     static DoctorFinding skipped(String check, String message, String fix) {
         return new DoctorFinding(check, Result.SKIPPED, message, fix);
+    }
+
+    static DoctorFinding ofExpiry(MemberCredential credential, Instant now, String fix) {
+        String message = credential.name() + " expires " + credential.expires();
+        if (now.isAfter(credential.expires())) {
+            return failed("expiry", credential.name() + " has expired, or is unreadable", fix);
+        }
+        return now.isAfter(credential.warnAfter())
+                ? warning("expiry", message, fix)
+                : ok("expiry", message);
     }
 
     static String rejoinAdvice(ClusterName member) {

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.MessageText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The last step of {@code portolan join}: waiting for the member, its agent and cross-cluster DNS
@@ -24,18 +25,21 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
      * @throws ClientException on timeout
      */
     void awaitAgents(Duration timeout, boolean needsStandbyDns) throws InterruptedException {
-        Optional<String> blocker =
-                BlockerPoller.awaitCleared(
-                        () ->
-                                AgentRollout.findBlocker(cluster)
-                                        .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
-                                        .or(this::notReadyReason)
-                                        .or(() ->
-                                                AgentRollout.findStandbyDnsBlocker(cluster)
-                                                        .filter(_ -> needsStandbyDns))
-                                        .or(() -> AgentRollout.findGatewayBlocker(cluster)),
-                        timeout,
-                        progress);
+        await(
+                () ->
+                        AgentRollout.findBlocker(cluster)
+                                .or(this::notReadyReason)
+                                .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
+                                .or(() ->
+                                        AgentRollout.findStandbyDnsBlocker(cluster)
+                                                .filter(_ -> needsStandbyDns))
+                                .or(() -> AgentRollout.findGatewayBlocker(cluster)),
+                timeout);
+    }
+
+    /** Waits until a blocker is gone, and fails with it on timeout. */
+    void await(Supplier<Optional<String>> blockers, Duration timeout) throws InterruptedException {
+        Optional<String> blocker = BlockerPoller.awaitCleared(blockers, timeout, progress);
         if (blocker.isPresent()) {
             throw new ClientException(
                     ClientException.Reason.UNFINISHED,

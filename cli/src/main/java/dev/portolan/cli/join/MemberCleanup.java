@@ -64,8 +64,7 @@ public record MemberCleanup(
                         MemberManifests.volumeAgent().reversed(),
                         MemberManifests.gateway().reversed(),
                         MemberManifests.standbyDns().reversed(),
-                        MemberManifests.agent().reversed(),
-                        MemberManifests.pullOnly())
+                        MemberManifests.agent().reversed())
                 .flatMap(List::stream)
                 .map(ClusterClient::keyOf)
                 .forEach(cluster::delete);

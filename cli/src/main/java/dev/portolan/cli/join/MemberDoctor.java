@@ -43,6 +43,15 @@ public final class MemberDoctor {
     public List<DoctorFinding> examine(MemberCluster member, Optional<ClusterClient> admin) {
         List<DoctorFinding> findings =
                 new ArrayList<>(new MemberStatusChecks(member, members).findings());
+        member.status()
+                .credentials()
+                .forEach(credential ->
+                        findings.add(
+                                DoctorFinding.ofExpiry(
+                                        credential,
+                                        Instant.now(),
+                                        "restore the connection, so that it renews; or "
+                                                + DoctorFinding.rejoinAdvice(member.name()))));
         String fix =
                 "run `portolan doctor "
                         + member.name()

@@ -11,8 +11,8 @@ import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.TokenRenewal;
 import dev.portolan.members.health.ClusterIdentities;
+import dev.portolan.members.pull.AgentIdentity;
 import dev.portolan.members.pull.JoinToken;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.object.SecretData;
@@ -171,8 +171,6 @@ public final class MemberJoin {
             install(progress);
         }
 
-        Optional<Instant> revokeBefore =
-                planner.replicatesVolumes() ? installVolumeCertificate(progress) : Optional.empty();
         boolean hasGateway = planner.managedGateway().isPresent();
         boolean forwardsDns = false;
         if (hasGateway) {
@@ -193,6 +191,14 @@ public final class MemberJoin {
             removeGateway(progress);
         }
         var readiness = new JoinReadiness(registry, cluster, progress);
+        boolean renewsVolumeKey =
+                planner.replicatesVolumes()
+                        && (rotateVolumeKey
+                                || VolumeCertificates.isRevoked(registry, installation.member()));
+        Optional<Instant> revokeBefore =
+                renewsVolumeKey
+                        ? Optional.of(renewVolumeKey(readiness, timeout))
+                        : Optional.empty();
         readiness.awaitAgents(timeout, hasStandbyDns());
         revokeBefore.ifPresent(time -> {
             VolumeCertificates.revokeBefore(registry, installation.member(), time);
@@ -340,6 +346,9 @@ public final class MemberJoin {
     private void install(Consumer<String> progress) {
         memberObjects().forEach(cluster::apply);
         progress.accept("installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+        if (planner.replicatesVolumes()) {
+            progress.accept("installed the volume agent");
+        }
         if (installation.operators()) {
             progress.accept(
                     "allowed operators: the control cluster can write every kind here and grant any"
@@ -365,19 +374,12 @@ public final class MemberJoin {
     }
 
     /** Returns the time before which to revoke certificates, once all agents have restarted. */
-    private Optional<Instant> installVolumeCertificate(Consumer<String> progress) {
-        ClusterName name = installation.member();
-        Instant time =
-                rotateVolumeKey
-                        ? VolumeCertificates.rotationTime(registry, name)
-                        : VolumeCertificates.issueTime(registry, name);
-        cluster.apply(VolumeCertificates.issue(registry, name, time));
-        progress.accept("installed the volume agent and its certificate");
-        if (!rotateVolumeKey) {
-            return Optional.empty();
-        }
+    private Instant renewVolumeKey(JoinReadiness readiness, Duration timeout)
+            throws InterruptedException {
+        Instant time = VolumeCertificates.rotationTime(registry, installation.member());
+        readiness.await(() -> VolumeCertificates.request(registry, cluster, time), timeout);
         restart(MemberManifests.VOLUME_AGENT);
-        return Optional.of(time);
+        return time;
     }
 
     private void restart(ResourceKey workload) {
@@ -403,7 +405,7 @@ public final class MemberJoin {
      * own credentials are never stored.
      */
     private void storeToken() {
-        MemberManifests.pullOnly().forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+
         cluster.delete(JoinToken.SECRET);
         Map<String, String> values =
                 new HashMap<>(
@@ -412,12 +414,34 @@ public final class MemberJoin {
                                 .secretValues());
         cluster.authority().ifPresent(pem -> values.put(MemberToken.CA_CERTIFICATE_KEY, pem));
         cluster.serverName().ifPresent(name -> values.put(MemberAccess.SERVER_NAME_KEY, name));
-        registry.replace(SecretData.create(MemberRegistry.secretOf(installation.member()), values));
+        ResourceKey secret = MemberRegistry.secretOf(installation.member());
+        values.put(JoinToken.AGENT_KEY, installAgentKey(secret).publicKey());
+        registry.replace(SecretData.create(secret, values));
+    }
+
+    /** Keeps a key that is still valid, because the backups of the control cluster know it. */
+    private AgentIdentity installAgentKey(ResourceKey secret) {
+        Optional<String> registered =
+                registry.find(secret)
+                        .flatMap(found -> new SecretData(found).value(JoinToken.AGENT_KEY));
+        AgentIdentity identity =
+                cluster.get(AgentIdentity.SECRET)
+                        .map(SecretData::new)
+                        .flatMap(AgentIdentity::read)
+                        .filter(saved ->
+                                registered.equals(Optional.of(saved.publicKey()))
+                                        && saved.certificate().isEmpty())
+                        .filter(saved ->
+                                !new CertificateRevoker(registry).isRevoked(saved.publicKey()))
+                        .orElseGet(AgentIdentity::generate);
+        Document data = SecretData.create(AgentIdentity.SECRET, identity.secretValues());
+        cluster.patch(AgentIdentity.SECRET, patch -> patch.set("data", data.at("data")));
+        return identity;
     }
 
     /**
      * Sets up pull mode by giving the agent a join token. Restarts a running agent, because it
-     * reads the token and the control cluster's CA certificate only at startup.
+     * reads the token and the CA certificate of the join only at startup.
      */
     private void installJoinToken() {
         ResourceKey secret = MemberRegistry.secretOf(installation.member());

@@ -66,9 +66,7 @@ public final class MemberManifests {
         if (installation.operators()) {
             objects.addAll(operators());
         }
-        if (installation.mode() == ConnectionMode.Pull) {
-            objects.addAll(pullOnly());
-        }
+
         agent().forEach(object ->
                 objects.add(
                         object.kind().equals("Deployment")
@@ -88,11 +86,6 @@ public final class MemberManifests {
     /** Returns the RBAC objects of {@code --operators}. */
     static List<Document> operators() {
         return loadResource("operators.yaml");
-    }
-
-    /** Returns the objects that only pull mode needs. */
-    static List<Document> pullOnly() {
-        return loadResource("pull.yaml");
     }
 
     static List<Document> agent() {
@@ -168,14 +161,12 @@ public final class MemberManifests {
     }
 
     private static Document configured(Document deployment, MemberInstallation installation) {
-        return withContainer(
-                deployment,
-                installation,
-                installation.mode() == ConnectionMode.Pull
-                        ? installation.controlNodes().stream()
-                                .map(node -> "--control=" + node)
-                                .toList()
-                        : List.of());
+        List<String> options = new ArrayList<>();
+        installation.controlNodes().forEach(node -> options.add("--control=" + node));
+        if (installation.mode() == ConnectionMode.Push) {
+            options.add("--pushed-by=" + installation.federation());
+        }
+        return withContainer(deployment, installation, options);
     }
 
     private static Document configuredForVolumes(

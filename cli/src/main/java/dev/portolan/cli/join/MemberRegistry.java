@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The command line's access to the MemberClusters and their Secrets in the control cluster. A
@@ -115,23 +114,6 @@ public final class MemberRegistry {
     /** Creates an object, or sets its fields in the existing one. */
     void merge(Document object) {
         write("PATCH", object, "");
-    }
-
-    /**
-     * Returns a stored object, which is first created if it does not exist. Safe to run
-     * concurrently.
-     */
-    Document findOrCreate(ResourceKey key, Supplier<Document> object) {
-        Optional<Document> existing = find(key);
-        if (existing.isPresent()) {
-            return existing.get();
-        }
-        ControlClient.Answer response = control.send("POST", collectionPath(key), object.get());
-        if (response.status() != 409) {
-            ControlClient.require(response, "create " + key);
-        }
-        return find(key)
-                .orElseThrow(() -> new ClientException(key + " was deleted meanwhile; try again"));
     }
 
     /** Creates an object, or replaces the existing one. */

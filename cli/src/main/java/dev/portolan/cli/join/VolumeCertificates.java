@@ -2,81 +2,78 @@ package dev.portolan.cli.join;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.cli.client.ClientException;
 import dev.portolan.members.agent.AgentObjects;
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
-import dev.portolan.replication.mover.PeerAuthority;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * Issues and revokes the certificates with which the volume agents of different members
- * authenticate each other. The first join creates their authority, as a Secret of the control
- * cluster.
- */
+/** Replaces and revokes the certificates that the leader issues to the members' volume agents. */
 final class VolumeCertificates {
-    static final ResourceKey MEMBER_SECRET =
-            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-volumes");
-    private static final ResourceKey AUTHORITY =
-            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "volume-authority");
+    static final ResourceKey MEMBER_SECRET = MemberAuthority.VOLUMES.keyInMember();
 
     private VolumeCertificates() {}
 
-    /** Returns the Secret for a member's volume agents, with a new key. */
-    static Document issue(MemberRegistry registry, ClusterName member, Instant issueTime) {
-        var stored =
-                new SecretData(
-                        registry.findOrCreate(
-                                AUTHORITY,
-                                () -> {
-                                    PeerAuthority created = PeerAuthority.create(registry.now());
-                                    return SecretData.create(
-                                            AUTHORITY,
-                                            Map.of(
-                                                    "tls.crt",
-                                                    created.certificatePem(),
-                                                    "tls.key",
-                                                    created.keyPem()));
-                                }));
-        PeerAuthority.MemberCredentials issued =
-                PeerAuthority.fromPem(require(stored, "tls.crt"), require(stored, "tls.key"))
-                        .issue(member, issueTime);
-        return SecretData.create(
-                MEMBER_SECRET,
-                Map.of(
-                        "ca.crt",
-                        issued.authority(),
-                        "tls.crt",
-                        issued.certificate(),
-                        "tls.key",
-                        issued.key()));
-    }
-
-    /** Returns the current time, or a later one if a certificate of that time would be revoked. */
-    static Instant issueTime(MemberRegistry registry, ClusterName member) {
-        Instant now = registry.now();
-        return registry.find(AgentObjects.REVOCATIONS)
-                .flatMap(list -> list.optionalText("data", AgentObjects.revocationKey(member)))
-                .map(Instant::parse)
-                .filter(now::isBefore)
-                .orElse(now);
-    }
-
     /** Returns a time after that of every certificate that the member has. */
     static Instant rotationTime(MemberRegistry registry, ClusterName member) {
-        return issueTime(registry, member).plusSeconds(1);
+        return Stream.of(
+                        Optional.of(registry.now()),
+                        revocationTime(registry, member),
+                        issueTime(registry.find(MemberAuthority.VOLUMES.secretOf(member))))
+                .flatMap(Optional::stream)
+                .max(Comparator.naturalOrder())
+                .orElseThrow()
+                .plusSeconds(1);
+    }
+
+    /**
+     * Returns true if the member's current certificate is revoked, as after an interrupted unjoin.
+     */
+    static boolean isRevoked(MemberRegistry registry, ClusterName member) {
+        return issueTime(registry.find(MemberAuthority.VOLUMES.secretOf(member)))
+                .flatMap(issued -> revocationTime(registry, member).filter(issued::isBefore))
+                .isPresent();
+    }
+
+    /**
+     * Asks the leader for a certificate with an issue time. Returns a blocker until the member has
+     * it.
+     */
+    static Optional<String> request(MemberRegistry registry, ClusterClient cluster, Instant time) {
+        ResourceKey secret = MemberAuthority.VOLUMES.secretOf(cluster.connection().member());
+        if (issueTime(registry.find(secret)).filter(time::isAfter).isPresent()) {
+            registry.merge(
+                    SecretData.create(secret, Map.of(MemberAuthority.ISSUED_KEY, time.toString())));
+        }
+        return issueTime(cluster.get(MEMBER_SECRET))
+                        .filter(issued -> !issued.isBefore(time))
+                        .isPresent()
+                ? Optional.empty()
+                : Optional.of("the control cluster has not delivered the new volume certificate");
+    }
+
+    private static Optional<Instant> issueTime(Optional<Document> secret) {
+        return secret.flatMap(MemberAuthority::certificateIn).map(MemberAuthority::issueTime);
+    }
+
+    private static Optional<Instant> revocationTime(MemberRegistry registry, ClusterName member) {
+        return registry.find(AgentObjects.REVOCATIONS)
+                .flatMap(list -> list.optionalText("data", AgentObjects.revocationKey(member)))
+                .map(Instant::parse);
     }
 
     /** Revokes all certificates of a member, if the federation has ever issued one. */
     static void revokeAll(MemberRegistry registry, ClusterName member) {
-        if (registry.find(AUTHORITY).isPresent()) {
+        if (registry.find(MemberAuthority.VOLUMES.key()).isPresent()) {
             revokeBefore(registry, member, rotationTime(registry, member));
         }
     }
@@ -87,15 +84,5 @@ final class VolumeCertificates {
                         "v1", "ConfigMap", Namespace.SYSTEM, AgentObjects.REVOCATIONS.name());
         list.withObject("/data").put(AgentObjects.revocationKey(member), time.toString());
         registry.merge(Document.wrap(list));
-    }
-
-    private static String require(SecretData secret, String key) {
-        return secret.value(key)
-                .orElseThrow(() ->
-                        new ClientException(
-                                AUTHORITY
-                                        + " in the control cluster lacks the key "
-                                        + key
-                                        + "; restore it from a backup"));
     }
 }

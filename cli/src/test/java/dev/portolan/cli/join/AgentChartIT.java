@@ -39,13 +39,8 @@ class AgentChartIT {
         if (!Boolean.getBoolean("portolan.update")) {
             return;
         }
-        for (String name :
-                List.of(
-                        "access.yaml",
-                        "agent.yaml",
-                        "operators.yaml",
-                        "pull.yaml",
-                        "volumes.yaml")) {
+        for (String name : List.of("access.yaml", "agent.yaml", "operators.yaml", "volumes.yaml")) {
+
             String source =
                     Files.readString(Path.of("src/main/resources/dev/portolan/cli/join", name));
             write("generated/" + name, "# " + NOTICE + "\n" + source);

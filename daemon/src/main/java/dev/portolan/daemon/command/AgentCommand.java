@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentPauseGate;
 import dev.portolan.members.agent.AgentSelfCheck;
@@ -16,6 +17,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
+import dev.portolan.members.pull.TokenRecovery;
 import dev.portolan.members.summary.SummaryPublisher;
 
 import io.fabric8.kubernetes.client.Config;
@@ -75,9 +77,16 @@ public final class AgentCommand implements Callable<Integer> {
     @Option(
             names = "--control",
             paramLabel = "URL",
-            description =
-                    "The API URL of a control node; repeat it for each node. Enables pull mode.")
+            description = "The API URL of a control node; repeat it for each node.")
     private List<URI> controlNodes = new ArrayList<>();
+
+    @Option(
+            names = "--pushed-by",
+            paramLabel = "UID",
+            description =
+                    "The federation that connects to this member. Without it, --control enables"
+                            + " pull mode.")
+    private Optional<String> pushedBy = Optional.empty();
 
     @Option(
             names = "--control-ca",
@@ -113,7 +122,7 @@ public final class AgentCommand implements Callable<Integer> {
                         TIMEOUT);
         var api = new KubernetesAgentApi(connection);
         Optional<PullAgent> pull =
-                controlNodes.isEmpty()
+                controlNodes.isEmpty() || pushedBy.isPresent()
                         ? Optional.empty()
                         : Optional.of(
                                 new PullAgent(connection, pullOptions(inCluster), vertx, clock));
@@ -148,6 +157,18 @@ public final class AgentCommand implements Callable<Integer> {
             var _ =
                     loops.submit(() -> {
                         pull.get().run();
+                        return true;
+                    });
+        } else if (!controlNodes.isEmpty()) {
+            var recovery =
+                    new TokenRecovery(
+                            connection,
+                            new FederationUid(pushedBy.orElseThrow()),
+                            pullOptions(inCluster),
+                            vertx);
+            var _ =
+                    loops.submit(() -> {
+                        recovery.run(TokenRecovery.INTERVAL);
                         return true;
                     });
         }

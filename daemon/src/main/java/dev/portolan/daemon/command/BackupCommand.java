@@ -51,6 +51,10 @@ import java.util.concurrent.Callable;
 public final class BackupCommand {
     @Mixin private OutputOptions output;
 
+    void warn(String line) {
+        output.printProblems(line);
+    }
+
     /** Prints the result of a subcommand. */
     void print(String text, JsonNode json) {
         output.print(json, text);

@@ -45,7 +45,8 @@ public final class DaemonCommand implements Callable<Integer> {
                             + " as --set control.join=true.")
     private boolean join;
 
-    private volatile String writtenToken = "";
+    /** The token and the authorities in {@code admin.kubeconfig}. */
+    private volatile List<String> written = List.of();
 
     @Override
     public Integer call() throws Exception {
@@ -102,16 +103,16 @@ public final class DaemonCommand implements Callable<Integer> {
     }
 
     /**
-     * Writes {@code admin.kubeconfig} at startup and when the token changes. Other reloads leave
-     * the user's edits in place.
+     * Writes {@code admin.kubeconfig} at startup and when the token or the authority changes. Other
+     * reloads leave the user's edits in place.
      */
     private void writeKubeconfig(PortolanConfig config, PortolanNode node, AccessTokens access)
             throws IOException {
-        String token = access.adminToken().orElse(writtenToken);
-        if (token.equals(writtenToken)) {
-            return;
+        String authorities = node.authority().certificatePem();
+        String token = access.adminToken().orElse("");
+        if (!token.isEmpty() && !written.equals(List.of(token, authorities))) {
+            AdminKubeconfig.write(config, node.api().url(), node.authority(), token);
+            written = List.of(token, authorities);
         }
-        AdminKubeconfig.write(config, node.api().url(), node.authority(), token);
-        writtenToken = token;
     }
 }

@@ -8,7 +8,7 @@ import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.StoreCommand;
-import dev.portolan.members.gateway.GatewayCertificates;
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.object.ObjectSkeleton;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The revocations in a newer backup, which the restore of an older one must not undo. The result
@@ -48,7 +49,7 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
         }
         state = merge(state, RevocationList.KEY, endedAgentKeys(state));
         state = merge(state, RevocationList.VOLUME_AGENTS_KEY, Map.of());
-        state = withoutEndedGatewayKeys(state);
+        state = withLaterCertificates(state);
         BackupMetadata metadata = backup.metadata();
         return Backup.complete(metadata.cluster(), metadata.takenAt(), metadata.index(), state);
     }
@@ -72,26 +73,28 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
     }
 
     /**
-     * Deletes each gateway Secret that has since been deleted, which is how its keys are revoked.
+     * Takes the members' authorities and certificates from the newer backup. A gateway's Secret
+     * that has since been deleted goes too, because that is how its keys are revoked.
      */
-    private FederationState withoutEndedGatewayKeys(FederationState state) {
+    private FederationState withLaterCertificates(FederationState state) {
         FederationState next = state;
         for (StoredObject secret : state.list(ResourceType.SECRETS, Namespace.SYSTEM)) {
             ResourceKey key = secret.key();
-            if ((key.equals(GatewayCertificates.AUTHORITY)
-                            || GatewayCertificates.memberOf(key).isPresent())
-                    && newer.state()
-                            .get(key)
-                            .filter(later -> later.created().equals(secret.created()))
-                            .isEmpty()) {
-                next =
-                        next.apply(
-                                        new StoreCommand.Transact(
-                                                List.of(Write.delete(key, secret.revision()))))
-                                .next();
+            Predicate<MemberAuthority> owns =
+                    authority -> key.equals(authority.key()) || authority.memberOf(key).isPresent();
+            Optional<Write> write =
+                    newer.state().get(key).map(later -> Write.replace(secret, later.content()));
+            if (owns.test(MemberAuthority.GATEWAYS)) {
+                next = apply(next, write.orElseGet(() -> Write.delete(key, secret.revision())));
+            } else if (owns.test(MemberAuthority.VOLUMES) && write.isPresent()) {
+                next = apply(next, write.get());
             }
         }
         return next;
+    }
+
+    private static FederationState apply(FederationState state, Write write) {
+        return state.apply(new StoreCommand.Transact(List.of(write))).next();
     }
 
     /** Returns the public keys of the registered agents, with the names of their Secrets. */
@@ -121,7 +124,6 @@ record LaterRevocations(Backup newer, SecretCipher cipher) {
                         .or(() -> later)
                         .orElseGet(() -> Document.wrap(ObjectSkeleton.of("v1", "ConfigMap", list)))
                         .edit(root -> entries.forEach(root.withObject("/data")::put));
-        Write write = Write.createOrUpdate(list, merged, stored);
-        return state.apply(new StoreCommand.Transact(List.of(write))).next();
+        return apply(state, Write.createOrUpdate(list, merged, stored));
     }
 }

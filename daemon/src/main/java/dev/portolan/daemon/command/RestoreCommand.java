@@ -81,7 +81,10 @@ final class RestoreCommand implements Callable<Integer> {
         cipher.requireReadable(
                 SecretCipher.listSecrets(type -> contents.state().list(type, Namespace.NONE)));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
-        FederationState state = restore(withLaterRevocations(contents, cipher), age, config);
+        Backup merged = withLaterRevocations(contents, cipher);
+        RestoreReport.expiredCredentials(merged.state(), cipher, Instant.now())
+                .forEach(backup::warn);
+        FederationState state = restore(merged, age, config);
         backup.print(
                 RestoreReport.text(contents.metadata(), state, config),
                 RestoreReport.json(contents.metadata(), state, config));

@@ -5,14 +5,28 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.store.backup.BackupMetadata;
+import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.PkiDirectory;
+import dev.portolan.members.credentials.CredentialExpiries;
+import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.SecretData;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The text and JSON output of {@code portolan backup restore}, including the operator's next steps.
@@ -50,6 +64,41 @@ final class RestoreReport {
                         ? ""
                         : "\nWarning: %s has no certificate authority. Put the old one there first, or the node creates one that no member or user trusts.\n"
                                 .formatted(config.api().pki()));
+    }
+
+    /** Returns a warning for each member in push mode that will refuse the restored credentials. */
+    static List<String> expiredCredentials(
+            FederationState state, SecretCipher cipher, Instant now) {
+        List<String> warnings = new ArrayList<>();
+        Function<ResourceKey, Optional<Document>> objects =
+                key -> state.get(key).map(cipher::decrypt).map(StoredObject::content);
+        for (StoredObject stored : state.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE)) {
+            MemberCluster member = MemberCluster.read(stored.content());
+            boolean hasAgent =
+                    member.spec()
+                            .credentialsRef()
+                            .flatMap(reference -> objects.apply(reference.key()))
+                            .filter(secret -> new SecretData(secret).has(JoinToken.AGENT_KEY))
+                            .isPresent();
+            CredentialExpiries.of(member, objects, _ -> Optional.empty()).stream()
+                    .filter(credential ->
+                            member.spec().mode() == ConnectionMode.Push
+                                    && credential.generation().isEmpty()
+                                    && now.isAfter(credential.expires()))
+                    .forEach(credential ->
+                            warnings.add(
+                                    "Warning: the %s of %s expired at %s. %s"
+                                            .formatted(
+                                                    credential.name(),
+                                                    member.name(),
+                                                    credential.expires(),
+                                                    hasAgent && credential.name().equals("token")
+                                                            ? "Its agent sends a new one if it"
+                                                                  + " reaches the control cluster;"
+                                                                  + " otherwise join it again."
+                                                            : "Join it again.")));
+        }
+        return warnings;
     }
 
     private static String startSteps(PortolanConfig.Engine engine) {

@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.ReloadLoop;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -178,6 +179,15 @@ public final class VolumeAgentCommand implements Callable<Integer> {
         PeerTls tls =
                 PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"))
                         .refusing(Revocations.mountedAt(PEERS_DIRECTORY));
+        lifecycle.add(
+                "tls",
+                new ReloadLoop(
+                        TLS_DIRECTORY.toString(),
+                        () ->
+                                tls.reload(
+                                        readTls("ca.crt"),
+                                        readTls("tls.crt"),
+                                        readTls("tls.key"))));
         VolumeAgentOptions options = VolumeAgentOptions.defaults(tls);
         KubernetesDrillApi drills =
                 lifecycle.add("drills", new KubernetesDrillApi(connection, api));

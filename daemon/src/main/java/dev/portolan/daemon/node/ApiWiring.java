@@ -89,7 +89,10 @@ final class ApiWiring {
         PrometheusMeterRegistry registry = core.telemetry().registry();
         security =
                 SecurityWiring.start(config.security(), environment, registry, lifecycle)
-                        .withClientCertificates(core.control()::certificateRefusal)
+                        .withClientCertificates((chain, user) ->
+                                core.control()
+                                        .certificateRefusal(chain.getFirst(), user)
+                                        .or(() -> core.authority().refusal(chain)))
                         .withServiceAccounts(
                                 new ServiceAccountTokens(
                                         core.authority(),

@@ -56,6 +56,7 @@ record NodeCore(
         InstantSource clock = environment.clock();
         DataDirectory.check(config);
         CertificateAuthority authority = PkiDirectory.loadOrCreate(config, clock);
+        lifecycle.add("api.pki", PkiDirectory.follow(config, authority));
         ControlNode control =
                 lifecycle.add(
                         "control",
@@ -67,11 +68,13 @@ record NodeCore(
         NodeTelemetry telemetry =
                 lifecycle.add("telemetry", new NodeTelemetry(config, control, clock));
         lifecycle.add(
-                "key-rotation",
+                "node-controllers",
                 ControllerRuntime.start(
                         telemetry.controllerPorts().onEveryNode(),
                         Stream.of(
                                         control.keyRotation().map(KeyRotationController::of),
+                                        Optional.of(
+                                                CertificateReporter.of(control, authority, config)),
                                         VaultWiring.probe(config, telemetry.registry()))
                                 .flatMap(Optional::stream)
                                 .toList()));

@@ -1,9 +1,9 @@
 package dev.portolan.daemon.node;
 
-import com.google.common.hash.Hashing;
-
+import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.net.Pem;
 
 import java.io.IOException;
@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The directory {@code api.pki}. Together with the replicated state, it holds all that a federation
@@ -26,21 +27,33 @@ public final class PkiDirectory {
         return CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
     }
 
+    /** Starts to apply each change of the authority's files. */
+    static ReloadLoop follow(PortolanConfig config, CertificateAuthority authority) {
+        var files = new AuthorityFiles(config.api().pki());
+        var applied = new AtomicReference<>("");
+        return new ReloadLoop(
+                "api.pki",
+                () -> {
+                    String text = files.text();
+                    if (!text.equals(applied.get())) {
+                        authority.update(files.read());
+                        applied.set(text);
+                    }
+                });
+    }
+
     /**
-     * Returns the SHA-256 of the certificate authority's public key, in hexadecimal; empty if there
-     * is no authority. It identifies the federation before its state is read, and survives a
-     * renewal of the certificate.
+     * Returns the {@linkplain Authority#lineageOf lineage} of the certificate authority; empty if
+     * there is none. It identifies the federation before its state is read, and survives a
+     * rotation.
      */
     public static Optional<String> fingerprint(PortolanConfig config) throws IOException {
         Path file = config.api().pki().resolve("ca.crt");
         if (Files.notExists(file)) {
             return Optional.empty();
         }
-        byte[] key =
-                Pem.parseCertificates(file.toString(), Files.readString(file))
-                        .getFirst()
-                        .getPublicKey()
-                        .getEncoded();
-        return Optional.of(Hashing.sha256().hashBytes(key).toString());
+        return Optional.of(
+                Authority.lineageOf(
+                        Pem.parseCertificates(file.toString(), Files.readString(file)).getFirst()));
     }
 }

@@ -8,14 +8,17 @@ import dev.portolan.control.raft.peer.PeerIdentity;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The TLS credentials that a node presents to its Raft peers. The node issues them itself with the
- * federation's certificate authority and renews them daily. The private key is never written to
- * disk. Thread-safe.
+ * federation's certificate authority and renews them daily and after a rotation. The private key is
+ * never written to disk. Thread-safe.
  */
 public final class RenewingNodeCredentials implements CredentialSource {
     private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
@@ -26,6 +29,7 @@ public final class RenewingNodeCredentials implements CredentialSource {
     // guarded by this
     private @Nullable NodeCredentials credentials;
     private Instant issuedAt = Instant.EPOCH;
+    private String trustedPem = "";
 
     /**
      * Creates a source that issues the first certificate on demand.
@@ -44,8 +48,10 @@ public final class RenewingNodeCredentials implements CredentialSource {
     public synchronized NodeCredentials current() {
         Instant now = clock.instant();
         NodeCredentials cached = credentials;
+        String authorities = authority.certificatePem();
         // After the clock has gone back, the certificate is not valid yet.
         if (cached != null
+                && authorities.equals(trustedPem)
                 && !now.isBefore(issuedAt)
                 && now.isBefore(issuedAt.plus(RENEWAL_INTERVAL))) {
             return cached;
@@ -53,11 +59,15 @@ public final class RenewingNodeCredentials implements CredentialSource {
         IssuedCertificate certificate = authority.issueNode(identity.uri());
         NodeCredentials renewed =
                 NodeCredentials.parse(
-                        certificate.certificatePem(),
-                        certificate.privateKeyPem(),
-                        authority.certificatePem());
+                        certificate.certificatePem(), certificate.privateKeyPem(), authorities);
+        trustedPem = authorities;
         credentials = renewed;
         issuedAt = now;
         return renewed;
+    }
+
+    @Override
+    public Optional<String> refusal(List<X509Certificate> chain) {
+        return authority.refusal(chain);
     }
 }

@@ -335,4 +335,9 @@ public final class TestFederation implements AutoCloseable {
                 node.authority().certificatePem(),
                 new Kubeconfig.Token(token));
     }
+
+    /** Returns the directory {@code api.pki}, which all nodes share. */
+    public Path pkiDirectory() {
+        return files.pki();
+    }
 }

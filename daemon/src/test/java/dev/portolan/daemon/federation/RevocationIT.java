@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.api.security.PrivateFiles;
@@ -29,9 +30,12 @@ import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +52,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -55,6 +60,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -67,6 +75,7 @@ import javax.net.ssl.SSLContext;
 @Timeout(120)
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RevocationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String LIST =
@@ -284,6 +293,129 @@ class RevocationIT {
         IssuedCertificate eve = authority.issueClient(new UserIdentity("eve", List.of()));
         assertThat(status(a, eve, "GET " + LIST)).isEqualTo(200);
         assertThat(status(a, eve, "DELETE " + LIST)).isEqualTo(403);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void theAuthorityRotatesNodeByNodeWithoutAFailedCall() throws Exception {
+        IssuedCertificate old = authority.issueClient(UserIdentity.administrator("fay"));
+        SSLContext resumable = tls(old);
+        try (var admin =
+                        new ControlClient(
+                                UserKubeconfig.find(b.kubeconfig().toString(), Map.of()));
+                Socket watch = send(b, old, "GET " + WATCH)) {
+            String accounts = "/api/v1/namespaces/default/serviceaccounts";
+            ControlClient.require(
+                    admin.send(
+                            "POST", accounts, Document.parse("{\"metadata\": {\"name\": \"ci\"}}")),
+                    "create");
+            Function<ConfiguredNode, String> token =
+                    node -> {
+                        try (var client =
+                                new ControlClient(
+                                        UserKubeconfig.find(
+                                                node.kubeconfig().toString(), Map.of()))) {
+                            return client.send(
+                                            "POST",
+                                            accounts + "/ci/token",
+                                            Document.parse("{\"spec\": {}}"))
+                                    .body()
+                                    .text("status", "token");
+                        }
+                    };
+            String oldToken = token.apply(a);
+            var done = new AtomicBoolean();
+            var writer =
+                    new FutureTask<>(() -> {
+                        for (int i = 0; !done.get(); i++) {
+                            ControlClient.require(
+                                    admin.send(
+                                            "PATCH",
+                                            accounts + "/ci",
+                                            "application/merge-patch+json",
+                                            "{\"metadata\": {\"labels\": {\"n\": \"%d\"}}}"
+                                                    .formatted(i)),
+                                    "write");
+                        }
+                        return true;
+                    });
+            lifecycle.add("writer", Thread.startVirtualThread(writer)::interrupt);
+
+            succeed("authority", "rotate", "control", "--pki", directory);
+            copyAuthorityTo(a, 2);
+            assertThat(status(b, token.apply(a)))
+                    .as("a new token at a node with the old files")
+                    .isEqualTo(200);
+            assertThat(
+                            a.runAsAdmin("authority", "end-overlap", "control", "--pki", directory)
+                                    .output())
+                    .contains("still used by node", " b");
+            copyAuthorityTo(b, 2);
+            // The third node is listed unless another test has removed it.
+            if (a.node().control().cluster().knownNodeNames().contains("c")) {
+                copyAuthorityTo(nodes.get(2), 2);
+            }
+            await().atMost(TIMEOUT).untilAsserted(() -> succeed("authority", "status"));
+            String newToken = token.apply(b);
+            assertThat(status(watch)).isEqualTo(200);
+            assertThat(status(a, resumable)).isEqualTo(200);
+            assertThat(status(a, oldToken)).isEqualTo(200);
+
+            succeed("authority", "end-overlap", "control", "--pki", directory);
+            copyAuthorityTo(a, 1);
+            copyAuthorityTo(b, 1);
+            awaitEnd(watch);
+            assertThat(status(a, oldToken)).isEqualTo(401);
+            assertThat(status(a, newToken)).isEqualTo(200);
+            assertThat(status(a, resumable)).as("a resumed TLS session").isEqualTo(401);
+            assertThat(
+                            status(
+                                    b,
+                                    authorityAt(Duration.ZERO)
+                                            .issueClient(UserIdentity.administrator("fay")),
+                                    "GET /api"))
+                    .isEqualTo(200);
+            succeed(
+                    "nodes",
+                    "transfer",
+                    a.node().control().leadership().leaderTerm().isPresent() ? "b" : "a");
+            done.set(true);
+            assertThat(writer.get()).isTrue();
+        }
+    }
+
+    private void copyAuthorityTo(ConfiguredNode node, int trusted) {
+        var files = new AuthorityFiles(directory).read();
+        new AuthorityFiles(node.directory().resolve("pki")).write(files);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        node.node()
+                                .authority()
+                                .certificatePem()
+                                .equals(files.trustedPem(Instant.now())));
+        assertThat(files.trusted(Instant.now())).hasSize(trusted);
+    }
+
+    private int status(ConfiguredNode node, String token) throws Exception {
+        return status(
+                node,
+                Pem.sslContextTrusting("the authority", authority.certificatePem()),
+                "Authorization: Bearer " + token + "\r\n");
+    }
+
+    private static int status(ConfiguredNode node, SSLContext client) throws IOException {
+        return status(node, client, "");
+    }
+
+    private static int status(ConfiguredNode node, SSLContext client, String headers)
+            throws IOException {
+        try (Socket socket =
+                client.getSocketFactory()
+                        .createSocket(InetAddress.getLoopbackAddress(), node.node().api().port())) {
+            socket.getOutputStream()
+                    .write(("GET /api HTTP/1.1\r\nHost: x\r\n" + headers + "\r\n").getBytes(UTF_8));
+            return status(socket);
+        }
     }
 
     private CertificateAuthority authorityAt(Duration offset) {

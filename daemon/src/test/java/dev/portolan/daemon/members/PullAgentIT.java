@@ -5,20 +5,29 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.join.CertificateRevoker;
 import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.connect.MemberToken;
+import dev.portolan.members.pull.AgentIdentity;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
+import dev.portolan.members.pull.TokenRecovery;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberCredential;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
@@ -38,6 +47,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -242,6 +252,102 @@ class PullAgentIT {
                         token.memberSecret()));
         await().atMost(AWAIT_TIMEOUT).until(() -> registry.require(NAME).isReady());
         assertThat(agentSecretValue("private-key")).isNotEqualTo(oldKey);
+    }
+
+    @Test
+    void theAgentFollowsARotationAndReturnsAfterOneThatItHasMissed() {
+        var files = new AuthorityFiles(federation.pkiDirectory());
+        Authority second = files.read().rotate(Instant.now());
+        files.write(second);
+        awaitGeneration(2);
+
+        // Its certificate is refused before it hears of the third generation.
+        files.write(second.rotate(Instant.now()).endOverlap());
+        awaitGeneration(3);
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(
+                                        member.find(
+                                                        ResourceType.CONFIG_MAPS,
+                                                        "portolan-system",
+                                                        AgentObjects.PEERS.name())
+                                                .orElseThrow()
+                                                .text("data", AgentObjects.AUTHORITIES_KEY))
+                                .isEqualTo(files.read().trustedPem(Instant.now())));
+    }
+
+    private void awaitGeneration(int generation) {
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> {
+                    MemberCluster edge = new MemberRegistry(federation.client()).require(NAME);
+                    assertThat(
+                                    edge.credential(MemberCredential.AGENT)
+                                            .flatMap(MemberCredential::generation))
+                            .contains(generation);
+                    assertThat(edge.isReady()).isTrue();
+                });
+    }
+
+    @Test
+    void anAgentInPushModeReplacesAnExpiredTokenUnlessItIsRevoked() {
+        ApiOnlyMember pushed = lifecycle.add("pushed", new ApiOnlyMember("pushed"));
+        var name = new ClusterName("pushed");
+        var identity = AgentIdentity.generate();
+        pushed.put(
+                ResourceType.NAMESPACES,
+                member.find(ResourceType.NAMESPACES, "", "portolan-system").orElseThrow());
+        pushed.put(
+                ResourceType.SECRETS,
+                SecretData.create(AgentIdentity.SECRET, identity.secretValues())
+                        .edit(root -> root.withObject("/metadata").put("uid", "key")));
+        Map<String, String> expired =
+                new HashMap<>(
+                        new MemberToken("expired", Instant.EPOCH, Instant.EPOCH).secretValues());
+        expired.put("ca.crt", pushed.credentials().caCertificate().orElseThrow());
+        expired.put(JoinToken.AGENT_KEY, identity.publicKey());
+        var kubectl = new KubectlApply(federation.client());
+        kubectl.apply(SecretData.create(systemSecret("pushed"), expired));
+        federation.apply(
+                Namespace.NONE,
+                "{apiVersion: portolan.dev/v1alpha1, kind: MemberCluster, metadata: {name: pushed}, spec: {endpoint: '%s', credentialsRef: {namespace: portolan-system, name: pushed}}}"
+                        .formatted(pushed.url()));
+        var registry = new MemberRegistry(federation.client());
+        var revoker = new CertificateRevoker(registry);
+        revoker.revoke(revoker.agentOf(name));
+        var options =
+                new PullOptions(
+                        List.of(URI.create(node.api().url())),
+                        node.authority().certificatePem(),
+                        URI.create(pushed.url()),
+                        "unused");
+        var agent =
+                new FutureTask<>(() -> {
+                    new TokenRecovery(
+                                    lifecycle.add(
+                                            "own",
+                                            new MemberConnection(
+                                                    name,
+                                                    clients.open(
+                                                            pushed.url(), pushed.credentials()),
+                                                    AWAIT_TIMEOUT)),
+                                    new FederationUid("test"),
+                                    options,
+                                    clients.vertx())
+                            .run(Duration.ofMillis(200));
+                    return true;
+                });
+        lifecycle.add("recovery", Thread.startVirtualThread(agent)::interrupt);
+        await().atMost(AWAIT_TIMEOUT)
+                .during(Duration.ofSeconds(3))
+                .until(() ->
+                        registry.require(name)
+                                .readiness()
+                                .filter(ready -> ready.reason().equals("CredentialsInvalid"))
+                                .isPresent());
+
+        revoker.undo(revoker.agentOf(name));
+
+        await().atMost(AWAIT_TIMEOUT).until(() -> registry.require(name).isReady());
     }
 
     private JoinToken register(String name) {

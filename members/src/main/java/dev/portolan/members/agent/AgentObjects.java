@@ -24,8 +24,8 @@ public final class AgentObjects {
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-agent");
 
     /**
-     * The ConfigMap that the control cluster writes, with the key {@link #PEERS_KEY} and those of
-     * {@link #REVOCATIONS}.
+     * The ConfigMap that the control cluster writes, with the keys {@link #PEERS_KEY}, {@link
+     * #AUTHORITIES_KEY} and {@link #GENERATION_KEY}, and those of {@link #REVOCATIONS}.
      */
     public static final ResourceKey PEERS =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-peers");
@@ -53,6 +53,12 @@ public final class AgentObjects {
 
     /** A JSON list of {@link LatencyPeer}. */
     public static final String PEERS_KEY = "peers.json";
+
+    /** The authorities of the control cluster, as PEM. */
+    public static final String AUTHORITIES_KEY = "control-ca.crt";
+
+    /** The generation of that authority which all control nodes have reached. */
+    public static final String GENERATION_KEY = "control-ca.generation";
 
     private AgentObjects() {}
 

@@ -69,6 +69,11 @@ public record MemberToken(String value, Instant issued, Instant renewAfter) {
                 renewAfter.toString());
     }
 
+    /** Returns true if the leader renews the token in a Secret. */
+    public static boolean isRenewed(SecretData secret) {
+        return secret.has(RENEW_AFTER_KEY);
+    }
+
     /** Returns true if a Secret has a token that the leader must renew now. */
     static boolean isDue(SecretData secret, Instant now) {
         Instant issued = secret.value(ISSUED_KEY).map(Instant::parse).orElse(now);

@@ -1,5 +1,6 @@
 package dev.portolan.members.gateway;
 
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -17,8 +18,7 @@ public final class GatewayObjects {
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, NAME);
 
     /** The Secret that holds a {@link GatewaySecret}. */
-    public static final ResourceKey SECRET =
-            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, NAME);
+    public static final ResourceKey SECRET = MemberAuthority.GATEWAYS.keyInMember();
 
     /**
      * The key of a {@link dev.portolan.model.gateway.ServiceRoutes} in the ConfigMap of an import.

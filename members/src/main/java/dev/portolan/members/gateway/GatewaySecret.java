@@ -1,5 +1,6 @@
 package dev.portolan.members.gateway;
 
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.gateway.GatewayPeers;
@@ -25,8 +26,7 @@ public record GatewaySecret(GatewayPeers peers, String authority, String certifi
     private static final String KEY = "gateway.json";
 
     /**
-     * Returns a member's configuration; empty until {@link GatewayCertificates} has issued its
-     * certificate.
+     * Returns a member's configuration; empty until the leader has issued its certificate.
      *
      * @param objects looks up the control cluster's objects
      */
@@ -35,7 +35,7 @@ public record GatewaySecret(GatewayPeers peers, String authority, String certifi
             Collection<MemberCluster> members,
             Function<ResourceKey, Optional<Document>> objects) {
         Function<ClusterName, Optional<Document>> secrets =
-                objects.compose(GatewayCertificates::secretOf);
+                objects.compose(MemberAuthority.GATEWAYS::secretOf);
         return secrets.apply(self)
                 .map(SecretData::new)
                 .map(own -> {

@@ -138,7 +138,7 @@ public final class AgentEndpoint {
                     .start(() -> {
                         try {
                             byte[] bytes = VertxFutures.await(body, BODY_TIMEOUT).getBytes();
-                            var outcome = registry.register(member, bytes, clientKey);
+                            var outcome = registry.register(member, bytes);
                             reply(request, outcome.status(), outcome.text());
                         } catch (IOException | InterruptedException e) {
                             reply(request, 408, "the body did not arrive: " + e.getMessage());

@@ -1,9 +1,11 @@
 package dev.portolan.members.pull;
 
+import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.VertxFutures;
+import dev.portolan.model.net.PemException;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -18,19 +20,24 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /**
- * The agent's client for registering with the control cluster in pull mode. Each registration sends
- * a new ServiceAccount token and receives a new client certificate, so repeating it renews both.
- * Not thread-safe.
+ * The agent's client for registering with the control cluster. Each registration sends a new
+ * ServiceAccount token and, in pull mode, receives a new client certificate, so repeating it renews
+ * both. Not thread-safe.
  */
 final class AgentRegistration {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentRegistration.class);
     private static final Duration TOKEN_LIFETIME = Duration.ofDays(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -40,6 +47,7 @@ final class AgentRegistration {
     private final PullOptions options;
     private final Vertx vertx;
     private @Nullable AgentIdentity pendingIdentity;
+    private String announcedAuthorities = "";
 
     AgentRegistration(MemberConnection connection, PullOptions options, Vertx vertx) {
         this.connection = connection;
@@ -48,12 +56,13 @@ final class AgentRegistration {
     }
 
     /**
-     * Registers with an unused join token if there is one, or else with the saved certificate.
+     * Registers with an unused join token if there is one, or else with the saved key.
      *
      * @throws IOException if the request to the control node fails
      * @throws MemberException if a request to the member's API server fails
      */
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
+        var _ = readAuthorities();
         Optional<AgentIdentity> saved =
                 readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);
         String usedDigest = saved.map(AgentIdentity::usedTokenDigest).orElse("");
@@ -84,7 +93,7 @@ final class AgentRegistration {
      */
     private AgentIdentity identityFor(JoinToken token) {
         if (pendingIdentity == null || !pendingIdentity.usedTokenDigest().equals(token.digest())) {
-            pendingIdentity = AgentIdentity.generate(token);
+            pendingIdentity = AgentIdentity.generate().withUsedTokenDigest(token.digest());
         }
         return pendingIdentity;
     }
@@ -97,11 +106,56 @@ final class AgentRegistration {
                         joinToken.map(JoinToken::value).orElse(""),
                         identity.publicKey(),
                         options.memberCaCertificate(),
-                        token.value());
-        ClientSSLOptions tls = options.controlTls();
-        if (joinToken.isEmpty()) {
-            tls.setKeyCertOptions(identity.keyAndCertificate());
+                        token.value(),
+                        identity.sign(
+                                PullProtocol.Registration.signedText(
+                                        connection.member(),
+                                        options.memberCaCertificate(),
+                                        token.value())));
+        if (joinToken.isEmpty() && !identity.certificate().isEmpty()) {
+            // A certificate spares the request the queue of anonymous clients.
+            try {
+                return post(node, tlsOf(identity), body);
+            } catch (IOException e) {
+                if (e.getCause() instanceof ConnectException
+                        || e.getCause() instanceof TimeoutException) {
+                    throw e;
+                }
+                LOG.info(
+                        "event=agent-certificate-refused node={} reason=\"{}\"",
+                        node,
+                        e.getMessage());
+            }
         }
+        return post(node, options.controlTls(announcedAuthorities), body);
+    }
+
+    /** Returns TLS options that present an agent's certificate. */
+    ClientSSLOptions tlsOf(AgentIdentity identity) {
+        return options.controlTls(announcedAuthorities)
+                .setKeyCertOptions(identity.keyAndCertificate());
+    }
+
+    /**
+     * Adopts the authorities that the control cluster has written into the member, and returns the
+     * generation that all its nodes have reached.
+     *
+     * @throws IOException if they are damaged
+     */
+    int readAuthorities() throws IOException {
+        Document peers = read(AgentObjects.PEERS).orElseGet(Document::empty);
+        try {
+            String announced = peers.text("data", AgentObjects.AUTHORITIES_KEY);
+            var _ = options.controlTls(announced);
+            announcedAuthorities = announced;
+        } catch (PemException e) {
+            throw new IOException(e.getMessage() + "; delete that ConfigMap", e);
+        }
+        return peers.at("data", AgentObjects.GENERATION_KEY).asInt();
+    }
+
+    private AgentRegistry.Reply post(URI node, ClientSSLOptions tls, PullProtocol.Registration body)
+            throws IOException, InterruptedException {
         var target =
                 new RequestOptions()
                         .setMethod(HttpMethod.POST)
@@ -131,11 +185,14 @@ final class AgentRegistration {
     }
 
     private Optional<SecretData> readSecret(ResourceKey key) {
+        return read(key).map(SecretData::new);
+    }
+
+    private Optional<Document> read(ResourceKey key) {
         MemberApi.Response response = connection.api().get(path(key));
         return response.code() == 404
                 ? Optional.empty()
-                : Optional.of(
-                        new SecretData(connection.api().requireSuccess("read " + key, response)));
+                : Optional.of(connection.api().requireSuccess("read " + key, response));
     }
 
     private AgentIdentity save(AgentIdentity identity) {
@@ -151,7 +208,12 @@ final class AgentRegistration {
         return identity;
     }
 
-    private static String path(ResourceKey secret) {
-        return "api/v1/namespaces/" + secret.namespace() + "/secrets/" + secret.name();
+    private static String path(ResourceKey key) {
+        return "api/v1/namespaces/"
+                + key.namespace()
+                + "/"
+                + key.type().plural()
+                + "/"
+                + key.name();
     }
 }

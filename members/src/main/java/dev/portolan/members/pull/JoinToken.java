@@ -33,6 +33,9 @@ public record JoinToken(String value) {
     /** The public key of the member's registered agent, in Base64. */
     public static final String AGENT_KEY = "agent.pub";
 
+    /** The certificate that the agent has last received, as PEM. */
+    public static final String AGENT_CERTIFICATE_KEY = "agent.crt";
+
     public static JoinToken generate(SecureRandom random) {
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);

@@ -1,7 +1,9 @@
 package dev.portolan.members.pull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Suppliers;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Leadership;
@@ -38,7 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /**
  * The means by which a follower reaches a member in pull mode, whose tunnels end at the leader. The
@@ -75,8 +76,14 @@ public final class LeaderRelay {
     private final Leadership leadership;
     private final NodeIdentity identity;
     private final WebSocketClient client;
-    private final Supplier<ClientSSLOptions> tls =
-            Suppliers.memoizeWithExpiration(this::tlsOptions, Duration.ofHours(1));
+
+    /** The TLS options, by the authorities that they trust. */
+    private final LoadingCache<String, ClientSSLOptions> tls =
+            CacheBuilder.newBuilder()
+                    .maximumSize(1)
+                    .expireAfterWrite(Duration.ofHours(1))
+                    .build(CacheLoader.from(this::tlsOptions));
+
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile Optional<Term> publishedIn = Optional.empty();
 
@@ -167,18 +174,17 @@ public final class LeaderRelay {
                         .setURI(PullProtocol.path(member, PullProtocol.RELAY))
                         .setTimeout(CONNECT_TIMEOUT.toMillis())
                         .setSsl(true)
-                        .setSslOptions(tls.get()));
+                        .setSslOptions(tls.getUnchecked(identity.authorityPem())));
     }
 
     /**
      * The leader's address need not be in its certificate, because the authority issues server
      * certificates only to nodes.
      */
-    private ClientSSLOptions tlsOptions() {
+    private ClientSSLOptions tlsOptions(String authorities) {
         return new ClientSSLOptions()
                 .setHostnameVerificationAlgorithm("")
-                .setTrustOptions(
-                        new PemTrustOptions().addCertValue(Buffer.buffer(identity.authorityPem())))
+                .setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(authorities)))
                 .setKeyCertOptions(KeyCertOptions.wrap(identity.certificate().keyManagers()));
     }
 }

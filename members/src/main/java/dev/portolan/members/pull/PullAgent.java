@@ -48,6 +48,8 @@ public final class PullAgent {
      */
     private static final Duration RENEWAL_AFTER_OUTAGE = Duration.ofMinutes(1);
 
+    private static final Duration AUTHORITY_CHECK_INTERVAL = Duration.ofSeconds(10);
+
     private final List<URI> nodes;
     private final AgentRegistration registration;
     private final TunnelDialer dialer;
@@ -55,6 +57,7 @@ public final class PullAgent {
     private final FailureLog failures = new FailureLog(LOG, "control-connection");
     private AgentRegistration.@Nullable Registered registered;
     private Instant attemptedAt = Instant.MIN;
+    private long authoritiesReadNanos = System.nanoTime();
     private volatile boolean connected;
 
     /**
@@ -98,7 +101,8 @@ public final class PullAgent {
      */
     private boolean offerTunnel(URI node) throws InterruptedException {
         try {
-            CountDownLatch usedOrClosed = dialer.open(node, ensureRegistered(node));
+            CountDownLatch usedOrClosed =
+                    dialer.open(node, registration.tlsOf(ensureRegistered(node)));
             failures.succeeded();
             connected = true;
             while (!usedOrClosed.await(1, TimeUnit.SECONDS)) {
@@ -121,6 +125,21 @@ public final class PullAgent {
         }
     }
 
+    /** Renews the certificate once all control nodes have a newer authority. */
+    private void followRotation() {
+        if (registered != null
+                && System.nanoTime() - authoritiesReadNanos > AUTHORITY_CHECK_INTERVAL.toNanos()) {
+            authoritiesReadNanos = System.nanoTime();
+            try {
+                if (registration.readAuthorities() > registered.identity().generation()) {
+                    renewBy(Instant.EPOCH);
+                }
+            } catch (IOException | MemberException e) {
+                failures.failed(e);
+            }
+        }
+    }
+
     private void renewBy(Instant deadline) {
         if (connected && registered != null && registered.renewAfter().isAfter(deadline)) {
             registered = new AgentRegistration.Registered(registered.identity(), deadline);
@@ -129,6 +148,7 @@ public final class PullAgent {
 
     /** Registers or renews if it is due. A failed renewal keeps the credentials that still work. */
     private AgentIdentity ensureRegistered(URI node) throws IOException, InterruptedException {
+        followRotation();
         AgentRegistration.Registered current = registered;
         if (current == null
                 || MemberToken.isDue(attemptedAt, current.renewAfter(), clock.instant())) {

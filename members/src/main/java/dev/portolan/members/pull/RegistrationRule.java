@@ -1,6 +1,8 @@
 package dev.portolan.members.pull;
 
 import dev.portolan.members.connect.MemberToken;
+import dev.portolan.members.connect.ProbeFailure;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 
@@ -32,7 +34,7 @@ final class RegistrationRule {
     record Denied(String reason) implements Decision {}
 
     /**
-     * @param clientKey the public key of the verified client certificate, if there is one
+     * @param clientKey the public key that the client has proven to hold, if any
      */
     static boolean isRegisteredAgent(SecretData secret, Optional<String> clientKey) {
         return clientKey.isPresent() && clientKey.equals(secret.value(JoinToken.AGENT_KEY));
@@ -73,5 +75,31 @@ final class RegistrationRule {
         values.put(JoinToken.USED_BY_KEY, request.publicKey());
         values.put(JoinToken.AGENT_KEY, request.publicKey());
         return new Accepted(secret.with(values));
+    }
+
+    /**
+     * Decides on the token that an agent in push mode offers. It replaces only one that the leader
+     * renews and the member refuses. The leader then exchanges it for a lasting one.
+     */
+    static Decision decideInPushMode(
+            MemberCluster member,
+            SecretData secret,
+            PullProtocol.Registration request,
+            Optional<String> clientKey) {
+        if (!isRegisteredAgent(secret, clientKey)) {
+            return new Denied(INVALID_CREDENTIALS);
+        }
+        boolean isLockedOut =
+                member.condition(MemberCluster.READY)
+                        .filter(ready ->
+                                ready.reason()
+                                        .equals(ProbeFailure.Reason.CredentialsInvalid.name()))
+                        .isPresent();
+        return new Accepted(
+                isLockedOut && MemberToken.isRenewed(secret)
+                        ? secret.with(
+                                new MemberToken(request.memberToken(), Instant.EPOCH, Instant.EPOCH)
+                                        .secretValues())
+                        : secret.secret());
     }
 }

@@ -9,6 +9,7 @@ import io.vertx.core.http.ClientWebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
+import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.NetClient;
 
 import org.slf4j.Logger;
@@ -53,16 +54,14 @@ final class TunnelDialer {
      * @return a latch that opens when the tunnel is in use or closed
      * @throws IOException if the node refuses or does not answer
      */
-    CountDownLatch open(URI node, AgentIdentity identity) throws IOException, InterruptedException {
+    CountDownLatch open(URI node, ClientSSLOptions tls) throws IOException, InterruptedException {
         var target =
                 new WebSocketConnectOptions()
                         .setHost(node.getHost())
                         .setPort(PullOptions.port(node))
                         .setURI(PullProtocol.path(member, PullProtocol.TUNNEL))
                         .setSsl(true)
-                        .setSslOptions(
-                                options.controlTls()
-                                        .setKeyCertOptions(identity.keyAndCertificate()));
+                        .setSslOptions(tls);
         var usedOrClosed = new CountDownLatch(1);
         ClientWebSocket tunnel = webSockets.webSocket();
         tunnel.exceptionHandler(

@@ -13,7 +13,6 @@ import com.google.common.io.Closer;
 
 import dev.portolan.discovery.gateway.HaproxyConfig;
 import dev.portolan.discovery.gateway.RouteMap;
-import dev.portolan.members.CertificateIssuer;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LoopbackPorts;
@@ -22,6 +21,7 @@ import dev.portolan.model.gateway.ServiceRoutes;
 import dev.portolan.model.gateway.ServiceRoutes.Inbound;
 import dev.portolan.model.gateway.ServiceRoutes.Outbound;
 import dev.portolan.model.gateway.ServiceRoutes.Target;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.TlsIdentity;
@@ -71,10 +71,7 @@ import javax.net.ssl.SSLSocket;
 class HaproxyApplierIT {
 
     private static final String REFUSED = "refused";
-    private static final CertificateIssuer ISSUER =
-            new CertificateIssuer(
-                    Instant.parse("2020-01-01T00:00:00Z"), Instant.parse("2120-01-01T00:00:00Z"));
-    private static final TlsIdentity AUTHORITY = ISSUER.createAuthority("test");
+    private static final Authority AUTHORITY = Authority.create("test", Instant.now());
 
     @TempDir private Path root;
     private final String host;
@@ -158,10 +155,7 @@ class HaproxyApplierIT {
         assertThat(
                         callBeta(
                                 Optional.of(
-                                        ISSUER.issue(
-                                                ISSUER.createAuthority("test"),
-                                                "id-alpha",
-                                                Optional.empty())),
+                                        issue(Authority.create("test", Instant.now()), "id-alpha")),
                                 "web"))
                 .isEqualTo(REFUSED);
         assertThat(callBeta(Optional.of(alpha.identity), "unexported")).isEqualTo(REFUSED);
@@ -244,11 +238,41 @@ class HaproxyApplierIT {
                 .untilAsserted(() -> assertThat(alpha.calls(1)).containsOnly("alpha"));
     }
 
+    @Test
+    void membersChangeTheirAuthorityInAnyOrderAndThenRefuseTheOldOne() throws Exception {
+        TlsIdentity leaked = alpha.identity;
+        Authority next = AUTHORITY.rotate(Instant.now());
+        alpha.route(new Target(beta.name, 0, 1, List.of(), List.of()));
+        for (Member member : List.of(beta, alpha)) {
+            member.authority = next;
+            member.renew();
+            member.apply();
+            assertThat(alpha.calls(3)).containsOnly("beta");
+            assertThat(callBeta(Optional.of(leaked), "web")).isEqualTo("beta");
+        }
+        for (Member member : List.of(beta, alpha)) {
+            member.authority = next.endOverlap();
+            member.apply();
+            assertThat(alpha.calls(3)).containsOnly("beta");
+        }
+        await().untilAsserted(
+                        () -> assertThat(callBeta(Optional.of(leaked), "web")).isEqualTo(REFUSED));
+    }
+
+    private static TlsIdentity issue(Authority authority, String name) {
+        return authority.issue(
+                Authority.Profile.ofPeer(
+                        name,
+                        Optional.of("*." + GatewayPeers.domainOf(name)),
+                        Instant.EPOCH,
+                        authority.expiry()));
+    }
+
     private String callBeta(Optional<TlsIdentity> caller, String route) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLSv1.3");
         tls.init(
                 caller.map(identity -> identity.keyManagers().getKeyManagers()).orElse(null),
-                Pem.trustManagers("test", Pem.encode(AUTHORITY.leaf())).getTrustManagers(),
+                Pem.trustManagers("test", AUTHORITY.certificatesPem()).getTrustManagers(),
                 null);
         try (var socket =
                 (SSLSocket) tls.getSocketFactory().createSocket(host, beta.sockets.inbound())) {
@@ -287,7 +311,8 @@ class HaproxyApplierIT {
         private final ServerSocket service = new ServerSocket(0, 0, InetAddress.ofLiteral(host));
         private final HaproxyApplier applier;
         private Optional<Process> process = Optional.empty();
-        private TlsIdentity identity = AUTHORITY;
+        private Authority authority = AUTHORITY;
+        private TlsIdentity identity = AUTHORITY.signer();
         private List<Target> targets = List.of();
         private List<String> admitted = List.of();
         private boolean nearest;
@@ -308,11 +333,7 @@ class HaproxyApplierIT {
         }
 
         void renew() {
-            identity =
-                    ISSUER.issue(
-                            AUTHORITY,
-                            "id-" + name,
-                            Optional.of("*." + GatewayPeers.domainOf("id-" + name)));
+            identity = issue(authority, "id-" + name);
         }
 
         void launch() throws IOException {
@@ -370,8 +391,8 @@ class HaproxyApplierIT {
             applier.apply(
                     new GatewaySecret(
                             view,
-                            Pem.encode(AUTHORITY.leaf()),
-                            Pem.encode(identity.leaf()) + Pem.encode(identity.key())),
+                            authority.trustedPem(Instant.now()),
+                            Pem.encode(identity.chain()) + Pem.encode(identity.key())),
                     new RouteMap()
                             .addService(routes)
                             .addCaller(host, Namespace.of("shop"))

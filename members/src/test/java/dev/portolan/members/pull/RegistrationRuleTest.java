@@ -48,7 +48,7 @@ class RegistrationRuleTest {
 
     @Test
     void aRepeatedRegistrationChangesNothing() {
-        var replay = new PullProtocol.Registration("secret", "key", "forged", "forged");
+        var replay = new PullProtocol.Registration("secret", "key", "forged", "forged", "");
 
         assertThat(acceptedSecret(RegistrationRule.decide(USED, replay, Optional.empty(), NOW)))
                 .isEqualTo(USED);
@@ -77,7 +77,7 @@ class RegistrationRuleTest {
             SecretData secret, String token, String key, Instant now) {
         return RegistrationRule.decide(
                 secret,
-                new PullProtocol.Registration(token, key, "ca", "first"),
+                new PullProtocol.Registration(token, key, "ca", "first", ""),
                 Optional.empty(),
                 now);
     }
@@ -86,7 +86,7 @@ class RegistrationRuleTest {
             SecretData secret, String clientKey, String requestedKey) {
         return RegistrationRule.decide(
                 secret,
-                new PullProtocol.Registration("", requestedKey, "ca", "second"),
+                new PullProtocol.Registration("", requestedKey, "ca", "second", ""),
                 Optional.of(clientKey),
                 EXPIRY);
     }

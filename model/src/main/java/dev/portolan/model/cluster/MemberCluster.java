@@ -170,7 +170,8 @@ public record MemberCluster(
             Map<String, List<String>> volumeClaims,
             List<MemberAlert> alerts,
             PodAdmission admission,
-            Optional<DeviceCatalog> devices) {
+            Optional<DeviceCatalog> devices,
+            List<MemberCredential> credentials) {
         /**
          * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to
          * list.
@@ -196,6 +197,7 @@ public record MemberCluster(
             strays = List.copyOf(strays);
             volumeClaims = ImmutableCopy.of(volumeClaims);
             alerts = List.copyOf(alerts);
+            credentials = List.copyOf(credentials);
             admission = admission == null ? PodAdmission.UNKNOWN : admission;
         }
 
@@ -237,6 +239,10 @@ public record MemberCluster(
     /** Returns the status condition of this type, if there is one. */
     public Optional<Condition> condition(String type) {
         return Condition.find(status.conditions(), type);
+    }
+
+    public Optional<MemberCredential> credential(String name) {
+        return status.credentials().stream().filter(found -> found.name().equals(name)).findFirst();
     }
 
     /** Returns true if the agent's heartbeat is fresh. */

@@ -16,6 +16,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -23,9 +24,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Encodes and parses certificates and keys as PEM text (RFC 7468). The parsers throw a {@link
@@ -52,6 +55,10 @@ public final class Pem {
     /** Encodes a private key as PKCS#8. */
     public static String encode(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
+    }
+
+    public static String encode(List<X509Certificate> certificates) {
+        return certificates.stream().map(Pem::encode).collect(Collectors.joining());
     }
 
     /** Parses all certificates and skips other blocks. Fails if there is no certificate. */
@@ -149,6 +156,16 @@ public final class Pem {
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no TLS provider", e);
+        }
+    }
+
+    /** Returns true if a trust manager accepts a client's chain. */
+    public static boolean trusts(X509TrustManager trustManager, List<X509Certificate> chain) {
+        try {
+            trustManager.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            return true;
+        } catch (CertificateException _) {
+            return false;
         }
     }
 

@@ -30,27 +30,36 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
                 new TlsIdentity(
                         Pem.parseCertificates(sourceName, certificatePem),
                         Pem.parsePrivateKey(sourceName, keyPem));
-        String mismatch = sourceName + ": the key does not belong to the certificate";
-        try {
-            var signature =
-                    Signature.getInstance(
-                            switch (identity.key.getAlgorithm()) {
-                                case "RSA" -> "SHA256withRSA";
-                                case "EC" -> "SHA256withECDSA";
-                                default -> identity.key.getAlgorithm();
-                            });
-            signature.initSign(identity.key);
-            signature.update((byte) 0);
-            byte[] signed = signature.sign();
-            signature.initVerify(identity.leaf().getPublicKey());
-            signature.update((byte) 0);
-            if (!signature.verify(signed)) {
-                throw new PemException(mismatch);
-            }
-        } catch (GeneralSecurityException e) {
-            throw new PemException(mismatch, e);
+        if (!identity.keyMatches()) {
+            throw mismatch(sourceName);
         }
         return identity;
+    }
+
+    static PemException mismatch(String sourceName) {
+        return new PemException(sourceName + ": the key does not belong to the certificate");
+    }
+
+    boolean keyMatches() {
+        try {
+            var signature = Signature.getInstance(signatureAlgorithm(key));
+            signature.initSign(key);
+            signature.update((byte) 0);
+            byte[] signed = signature.sign();
+            signature.initVerify(leaf().getPublicKey());
+            signature.update((byte) 0);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException _) {
+            return false; // The two have different algorithms.
+        }
+    }
+
+    static String signatureAlgorithm(PrivateKey key) {
+        return switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> key.getAlgorithm();
+        };
     }
 
     /** Returns key managers that present this certificate. */

@@ -7,7 +7,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.gateway.GatewayObjects;
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.members.gateway.GatewaySecret;
 import dev.portolan.members.summary.MemberInventory;
 import dev.portolan.model.cluster.ClusterName;
@@ -17,6 +17,7 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
@@ -36,11 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The objects that Portolan generates for one member: its imports, its agent's list of peers, its
- * gateway's Secret, and its inventory. No I/O; not thread-safe.
+ * certificates, and its inventory. No I/O; not thread-safe.
  */
 final class DerivedObjects {
     private final ClusterName name;
@@ -137,7 +139,12 @@ final class DerivedObjects {
                 .forEach(key -> objects = objects.updated(key, planned.find(key)));
         imports = planned;
         objects = objects.with(AgentObjects.PEERS, peers.of(snapshot));
-        objects = objects.updated(GatewayObjects.SECRET, gatewaySecret(members.values(), snapshot));
+        for (MemberAuthority authority : MemberAuthority.values()) {
+            objects =
+                    objects.updated(
+                            authority.keyInMember(),
+                            secretFrom(authority, members.values(), snapshot));
+        }
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
         lastSnapshot = snapshot;
         lastView = view;
@@ -213,19 +220,41 @@ final class DerivedObjects {
         return Maps.filterKeys(plan.objects(), key -> snapshot.desired(key).isEmpty());
     }
 
-    private Optional<Document> gatewaySecret(
-            Collection<MemberCluster> members, FederationSnapshot snapshot) {
-        return GatewaySecret.of(
-                        name,
-                        members,
-                        key -> snapshot.objects().find(key).map(StoredObject::content))
-                .map(secret ->
-                        secret.toSecret()
-                                .edit(root -> {
-                                    root.withObject("/metadata/labels")
-                                            .put(ManagedMetadata.DERIVED, "gateway");
-                                    ManagedMetadata.stampInPlace(root, leader.federation());
-                                }));
+    private Optional<Document> secretFrom(
+            MemberAuthority authority,
+            Collection<MemberCluster> members,
+            FederationSnapshot snapshot) {
+        Function<ResourceKey, Optional<Document>> stored =
+                key -> snapshot.objects().find(key).map(StoredObject::content);
+        Document own = stored.apply(authority.secretOf(name)).orElseGet(Document::empty);
+        return MemberAuthority.certificateIn(own)
+                .map(certificate -> {
+                    Document secret =
+                            switch (authority) {
+                                case GATEWAYS ->
+                                        GatewaySecret.of(name, members, stored)
+                                                .orElseThrow()
+                                                .toSecret();
+                                case VOLUMES ->
+                                        SecretData.create(
+                                                authority.keyInMember(),
+                                                Maps.toMap(
+                                                        List.of("ca.crt", "tls.crt", "tls.key"),
+                                                        key ->
+                                                                new SecretData(own)
+                                                                        .value(key)
+                                                                        .orElse("")));
+                            };
+                    return secret.edit(root -> {
+                        root.withObject("/metadata/labels")
+                                .put(ManagedMetadata.DERIVED, authority.toString());
+                        root.withObject("/metadata/annotations")
+                                .put(
+                                        MemberAuthority.SERIAL,
+                                        certificate.getSerialNumber().toString());
+                        ManagedMetadata.stampInPlace(root, leader.federation());
+                    });
+                });
     }
 
     private void warn(String reason, String message) {

@@ -4,9 +4,8 @@ import com.google.common.collect.Sets;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.gateway.GatewayCertificates;
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -18,6 +17,7 @@ import dev.portolan.propagation.observe.LeaderContext;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ViewChange;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,11 +75,14 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
                 change.objects().stream().anyMatch(DerivedObjectsReconciler::isInventory)
                         ? profileReaders
                         : Set.of();
-        return Sets.union(
-                readers,
+        Set<ClusterName> affected = new HashSet<>(readers);
+        affected.addAll(
                 Sets.filter(
                         change.members(),
                         member -> change.changes(member, DerivedObjects::fieldsOf)));
+        change.objects()
+                .forEach(key -> MemberAuthority.VOLUMES.memberOf(key).ifPresent(affected::add));
+        return affected;
     }
 
     private static boolean affectsAllMembers(FederationChange change) {
@@ -88,9 +91,9 @@ public final class DerivedObjectsReconciler implements Reconciler<ClusterName> {
                         ? DerivedObjects::addressesOf
                         : DerivedObjects::fieldsOf;
         return !change.services().isEmpty()
-                || change.objects().contains(AgentObjects.REVOCATIONS)
+                || PeersConfigMap.SOURCES.stream().anyMatch(change.objects()::contains)
                 || change.objects().stream()
-                        .anyMatch(key -> GatewayCertificates.memberOf(key).isPresent())
+                        .anyMatch(key -> MemberAuthority.GATEWAYS.memberOf(key).isPresent())
                 || change.members().stream()
                         .anyMatch(member -> change.changes(member, sharedFields))
                 || change.desired().stream().anyMatch(DerivedObjectsReconciler::isInventory);

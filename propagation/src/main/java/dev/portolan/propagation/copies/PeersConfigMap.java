@@ -7,8 +7,10 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.control.NodeCertificates;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.propagation.desired.FederationSnapshot;
 
@@ -16,11 +18,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ConfigMap that lists the agents' probe targets and the revoked volume certificates. All
- * members get the same one, so it is built once for each change; an agent skips its own entry.
- * Thread-safe.
+ * The ConfigMap that lists the agents' probe targets, the control cluster's authorities and the
+ * revoked volume certificates. All members get the same one, so it is built once for each change;
+ * an agent skips its own entry. Thread-safe.
  */
 final class PeersConfigMap {
+    /** The objects that it is built from, beside the MemberClusters. */
+    static final List<ResourceKey> SOURCES =
+            List.of(AgentObjects.REVOCATIONS, NodeCertificates.KEY);
+
     private final FederationUid federation;
     private FederationSnapshot last = FederationSnapshot.EMPTY;
     private Document configMap;
@@ -31,7 +37,9 @@ final class PeersConfigMap {
     }
 
     synchronized Document of(FederationSnapshot snapshot) {
-        if (!revocationsIn(last).equals(revocationsIn(snapshot))
+        if (SOURCES.stream()
+                        .anyMatch(key ->
+                                !last.objects().find(key).equals(snapshot.objects().find(key)))
                 || PersistentMap.changedKeys(last.members(), snapshot.members()).stream()
                         .anyMatch(name ->
                                 !last.members()
@@ -59,17 +67,21 @@ final class PeersConfigMap {
                         .put("name", AgentObjects.PEERS.name());
         metadata.withObject("/labels").put(ManagedMetadata.DERIVED, "peers");
         ObjectNode data = object.withObject("/data");
-        revocationsIn(snapshot)
+        snapshot.objects()
+                .find(AgentObjects.REVOCATIONS)
                 .ifPresent(revocations -> revocations.content().textMap("data").forEach(data::put));
         data.put(AgentObjects.PEERS_KEY, Json.array(peers).toString());
+        var nodes =
+                NodeCertificates.of(
+                        snapshot.objects().find(NodeCertificates.KEY).map(StoredObject::content));
+        if (!nodes.nodes().isEmpty()) {
+            data.put(AgentObjects.AUTHORITIES_KEY, nodes.authoritiesPem())
+                    .put(AgentObjects.GENERATION_KEY, Integer.toString(nodes.generation()));
+        }
         return ManagedMetadata.stamp(Document.wrap(object), federation);
     }
 
     private static Optional<LatencyPeer> targetOf(FederationSnapshot.Member member) {
         return LatencyPeer.of(member.cluster());
-    }
-
-    private static Optional<StoredObject> revocationsIn(FederationSnapshot snapshot) {
-        return snapshot.objects().find(AgentObjects.REVOCATIONS);
     }
 }

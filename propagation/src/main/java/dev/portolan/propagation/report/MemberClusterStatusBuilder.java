@@ -9,6 +9,7 @@ import dev.portolan.members.summary.SummaryStatus;
 import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberCredential;
 import dev.portolan.model.cluster.StrayCopy;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.placement.Placement;
@@ -54,9 +55,10 @@ final class MemberClusterStatusBuilder {
             MemberView view,
             ServingRule servingRule,
             Set<ResourceType> placedTypes,
+            List<MemberCredential> credentials,
             Instant now) {
         if (view.health().isListing()) {
-            return listing(stored, view, placedTypes, now);
+            return listing(stored, view, placedTypes, credentials, now);
         }
         if (view.health().ready().isEmpty()) {
             return Optional.empty();
@@ -105,13 +107,18 @@ final class MemberClusterStatusBuilder {
             setCondition(
                     conditions, Condition.of(COPIES_ACCOUNTED, false, "StrayCopies", message, now));
         }
-        MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
+        MemberCluster.Status after =
+                buildStatus(stored, conditions, view, placedTypes, credentials, now);
         return after.equals(member.status()) ? Optional.empty() : Optional.of(after);
     }
 
     /** Without the condition Ready, the member counts as neither usable nor lost. */
     private static Optional<MemberCluster.Status> listing(
-            Document stored, MemberView view, Set<ResourceType> placedTypes, Instant now) {
+            Document stored,
+            MemberView view,
+            Set<ResourceType> placedTypes,
+            List<MemberCredential> credentials,
+            Instant now) {
         MemberCluster.Status before = MemberCluster.read(stored).status();
         MemberHealth health = view.health();
         List<Condition> conditions = new ArrayList<>(before.conditions());
@@ -119,7 +126,7 @@ final class MemberClusterStatusBuilder {
         setCondition(
                 conditions,
                 Condition.of(MemberCluster.LISTED, false, health.reason(), health.message(), now));
-        return Optional.of(buildStatus(stored, conditions, view, placedTypes, now))
+        return Optional.of(buildStatus(stored, conditions, view, placedTypes, credentials, now))
                 .filter(after -> !after.equals(before));
     }
 
@@ -172,6 +179,7 @@ final class MemberClusterStatusBuilder {
             List<Condition> conditions,
             MemberView view,
             Set<ResourceType> placedTypes,
+            List<MemberCredential> credentials,
             Instant now) {
         MemberCluster.Status before = MemberCluster.read(stored).status();
         Optional<MemberInventory> inventory = view.inventory();
@@ -205,7 +213,8 @@ final class MemberClusterStatusBuilder {
                 volumeClaims(before, view),
                 before.alerts(),
                 inventory.map(MemberInventory::admission).orElse(before.admission()),
-                inventory.map(MemberInventory::devices).orElse(before.devices()));
+                inventory.map(MemberInventory::devices).orElse(before.devices()),
+                credentials);
     }
 
     /**

@@ -4,8 +4,10 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
+import dev.portolan.members.credentials.CredentialExpiries;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberCredential;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
@@ -146,11 +148,18 @@ public final class MemberStatusReporter implements Reconciler<ClusterName> {
                         views,
                         leader.options(),
                         now);
+        MemberView view = Objects.requireNonNull(views.get(name));
+        List<MemberCredential> credentials =
+                CredentialExpiries.of(
+                        member.cluster(),
+                        key -> snapshot.objects().find(key).map(StoredObject::content),
+                        key -> Optional.ofNullable(view.managedObjects().get(key)));
         return MemberClusterStatusBuilder.next(
                 member.object().content(),
-                Objects.requireNonNull(views.get(name)),
+                view,
                 servingRule,
                 placedTypes(snapshot, name),
+                credentials,
                 now);
     }
 

@@ -13,6 +13,7 @@ import dev.portolan.propagation.observe.MemberView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,7 @@ final class ServingRule {
                     "the API server refuses requests, so the member is up; workloads and traffic"
                             + " stay");
         }
-        if (members.stream().anyMatch(peer -> reaches(peer, member.name()))) {
+        if (isReachedByPeers(member.name())) {
             return servingCondition(
                     "True",
                     "ReachedByPeers",
@@ -94,8 +95,19 @@ final class ServingRule {
                                         + " ends"));
     }
 
-    /** Returns true if a peer's live agent has measured the target and has not lost it since. */
-    private boolean reaches(MemberCluster peer, ClusterName target) {
+    /** One peer's word does not count against two that have lost the target, because it may lie. */
+    private boolean isReachedByPeers(ClusterName target) {
+        List<Boolean> answers =
+                members.stream()
+                        .filter(peer -> !peer.name().equals(target))
+                        .flatMap(peer -> reaches(peer, target).stream())
+                        .toList();
+        int reached = Collections.frequency(answers, true);
+        return reached > 1 || (reached == 1 && answers.size() - reached < 2);
+    }
+
+    /** Returns empty unless the peer's agent is alive, and has measured the target at some time. */
+    private Optional<Boolean> reaches(MemberCluster peer, ClusterName target) {
         MemberView view = views.get(peer.name());
         boolean agentAlive =
                 (view == null || view.health().ready().isEmpty())
@@ -106,8 +118,9 @@ final class ServingRule {
                         ? new AgentReport(peer.status().latency(), peer.status().unreachable())
                         : view.agentReport();
         return agentAlive
-                && !report.unreachable().contains(target)
-                && report.latency().stream().anyMatch(sample -> sample.to().equals(target));
+                        && report.latency().stream().anyMatch(sample -> sample.to().equals(target))
+                ? Optional.of(!report.unreachable().contains(target))
+                : Optional.empty();
     }
 
     /**

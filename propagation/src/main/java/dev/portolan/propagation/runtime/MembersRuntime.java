@@ -12,7 +12,8 @@ import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.members.connect.TokenRenewal;
-import dev.portolan.members.gateway.GatewayCertificates;
+import dev.portolan.members.credentials.MemberAuthority;
+import dev.portolan.members.credentials.MemberCertificates;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.inventory.ClusterProfilePublisher;
 import dev.portolan.members.pull.AgentTunnels;
@@ -366,7 +367,8 @@ public final class MembersRuntime implements AutoCloseable {
     /** Returns the controllers that publish the members' profiles and renew their credentials. */
     public List<Controller<?>> controllers() {
         return List.of(
-                GatewayCertificates.of(store, clock),
+                MemberCertificates.of(MemberAuthority.VOLUMES, store, clock),
+                MemberCertificates.of(MemberAuthority.GATEWAYS, store, clock),
                 ClusterProfilePublisher.of(store, events, options, clock),
                 TokenRenewal.of(store, connections, events, clock));
     }

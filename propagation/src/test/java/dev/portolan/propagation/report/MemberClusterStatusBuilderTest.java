@@ -159,6 +159,7 @@ class MemberClusterStatusBuilderTest {
                         view,
                         new ServingRule(List.of(), Map.of(), MembersOptions.DEFAULTS, now),
                         Set.of(placed),
+                        List.of(),
                         now)
                 .map(status -> MemberClusterStatusBuilder.withStatus(stored, status));
     }

@@ -62,6 +62,23 @@ class ServingRuleTest {
     }
 
     @Test
+    void onePeerCannotKeepAMemberAliveThatTwoOthersHaveLost() {
+        var answers = new LatencySample(FRA, 9, 9, 9, Instant.EPOCH);
+        report(peerReporting(List.of()));
+        for (ClusterName peer : List.of(TYO, new ClusterName("sin"))) {
+            probe(FRA, false, ProbeLiveness.NONE);
+            assertThat(servingReason()).isEqualTo("ReachedByPeers");
+            stored.put(peer, aCluster(peer.value()).document());
+            report(
+                    TestMemberViews.withAgentReport(
+                            TestMemberViews.ready(peer),
+                            new AgentReport(List.of(answers), List.of(FRA))));
+        }
+
+        assertThat(servingReason()).isEqualTo("MemberLost");
+    }
+
+    @Test
     void ignoresReportOfStoppedAgent() {
         report(
                 TestMemberViews.withAgent(
@@ -142,7 +159,8 @@ class ServingRuleTest {
                 stored.computeIfPresent(
                         name,
                         (_, before) ->
-                                MemberClusterStatusBuilder.next(before, view, rule, Set.of(), now)
+                                MemberClusterStatusBuilder.next(
+                                                before, view, rule, Set.of(), List.of(), now)
                                         .map(status ->
                                                 MemberClusterStatusBuilder.withStatus(
                                                         before, status))

@@ -11,10 +11,11 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 
 /**
  * Asks one witness for votes. The connection stays open, so that a renewal costs one round trip and
- * no TLS handshake. After a failure, the next request connects again. Not thread-safe.
+ * no TLS handshake. A broken connection is replaced at once. Not thread-safe.
  */
 public final class WitnessClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WitnessClient.class);
@@ -40,6 +41,7 @@ public final class WitnessClient implements AutoCloseable {
 
     /** Returns the vote. A witness that does not answer in time counts as refusing. */
     public WitnessVote ask(GroupName group, Epoch epoch) {
+        boolean isReused = session != null;
         try {
             Session current = session;
             if (current == null) {
@@ -55,7 +57,10 @@ public final class WitnessClient implements AutoCloseable {
         } catch (IOException e) {
             // On the same connection, a late vote would pass for the answer to the next request.
             close();
-            return new WitnessVote.Refused("it does not answer: " + e);
+            // The witness may have restarted, or ended an overlap of authorities.
+            return isReused && !(e instanceof SocketTimeoutException)
+                    ? ask(group, epoch)
+                    : new WitnessVote.Refused("it does not answer: " + e);
         }
     }
 

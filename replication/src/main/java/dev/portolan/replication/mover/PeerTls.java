@@ -1,5 +1,8 @@
 package dev.portolan.replication.mover;
 
+import com.google.common.cache.CacheBuilder;
+
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.PemException;
@@ -13,10 +16,18 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Mutual TLS 1.3 between volume agents. The common name of a certificate is the name of its member
@@ -28,32 +39,75 @@ import javax.net.ssl.SSLSocket;
 public final class PeerTls {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
     private static final Duration REVOCATION_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_CACHED_CHAINS = 256;
     private static final String PROTOCOL = "TLSv1.3";
     private static final String CIPHER_SUITE = "TLS_AES_128_GCM_SHA256";
     private static final String COMMON_NAME_PREFIX = "CN=";
     private static final String SOURCE_NAME = "the volume agent's certificate";
 
-    private final SSLContext context;
+    /**
+     * One version of the credentials.
+     *
+     * @param trustedChains the chains of lasting connections that this version has accepted
+     */
+    private record Credentials(
+            List<String> pem,
+            SSLContext context,
+            X509TrustManager trustManager,
+            Set<List<X509Certificate>> trustedChains) {}
+
+    private final AtomicReference<Credentials> credentials;
     private final Revocations revocations;
 
-    private PeerTls(SSLContext context, Revocations revocations) {
-        this.context = context;
+    private PeerTls(AtomicReference<Credentials> credentials, Revocations revocations) {
+        this.credentials = credentials;
         this.revocations = revocations;
     }
 
     /**
-     * Parses the output of a {@link PeerAuthority}.
+     * Parses the Secret of a member's volume agents.
      *
      * @throws PemException if a text is unusable, or the key does not belong to the certificate
      */
     public static PeerTls fromPem(String authority, String certificate, String key) {
+        return new PeerTls(
+                new AtomicReference<>(parse(authority, certificate, key)), Revocations.NONE);
+    }
+
+    /**
+     * Switches to renewed credentials. Open connections last while their authority is trusted.
+     *
+     * @throws PemException if they are unusable; the earlier ones stay in use
+     */
+    public void reload(String authority, String certificate, String key) {
+        if (!current().pem().equals(List.of(authority, certificate))) {
+            credentials.set(parse(authority, certificate, key));
+            LOG.info("event=certificate-reloaded");
+        }
+    }
+
+    private Credentials current() {
+        return Objects.requireNonNull(credentials.get());
+    }
+
+    private static Credentials parse(String authority, String certificate, String key) {
         try {
+            TrustManager[] trust =
+                    Pem.trustManagers("the volume agents' authority", authority).getTrustManagers();
             SSLContext context = SSLContext.getInstance(PROTOCOL);
             context.init(
                     TlsIdentity.parse(SOURCE_NAME, certificate, key).keyManagers().getKeyManagers(),
-                    Pem.trustManagers("the volume agents' authority", authority).getTrustManagers(),
+                    trust,
                     null);
-            return new PeerTls(context, Revocations.NONE);
+            return new Credentials(
+                    List.of(authority, certificate),
+                    context,
+                    (X509TrustManager) trust[0],
+                    Collections.newSetFromMap(
+                            CacheBuilder.newBuilder()
+                                    .maximumSize(MAX_CACHED_CHAINS)
+                                    .<List<X509Certificate>, Boolean>build()
+                                    .asMap()));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not support " + PROTOCOL, e);
         }
@@ -61,7 +115,7 @@ public final class PeerTls {
 
     /** Returns the same credentials, which refuse peers whose certificate is revoked. */
     public PeerTls refusing(Revocations revoked) {
-        return new PeerTls(context, revoked);
+        return new PeerTls(credentials, revoked);
     }
 
     /**
@@ -73,7 +127,9 @@ public final class PeerTls {
     public Socket connect(Socket plain, ClusterName expectedPeer) throws IOException {
         var socket =
                 (SSLSocket)
-                        context.getSocketFactory()
+                        current()
+                                .context()
+                                .getSocketFactory()
                                 .createSocket(plain, expectedPeer.value(), plain.getPort(), true);
         ClusterName peer = handshake(socket);
         if (!peer.equals(expectedPeer)) {
@@ -92,7 +148,8 @@ public final class PeerTls {
      * @throws IOException if the client has no certificate of the authority
      */
     public Accepted accept(Socket plain) throws IOException {
-        var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+        var socket =
+                (SSLSocket) current().context().getSocketFactory().createSocket(plain, null, true);
         socket.setNeedClientAuth(true);
         return new Accepted(socket, handshake(socket));
     }
@@ -109,15 +166,27 @@ public final class PeerTls {
      * Returns the member at the other end of a socket from {@link #connect} or {@link #accept}.
      * Call it for each request on a lasting connection.
      *
-     * @throws IOException if its certificate has been revoked
+     * @throws IOException if its certificate has been revoked, or its authority is no longer
+     *     trusted
      */
     public ClusterName verify(Socket socket) throws IOException {
-        var certificate =
-                (X509Certificate) ((SSLSocket) socket).getSession().getPeerCertificates()[0];
+        List<X509Certificate> chain =
+                Stream.of(((SSLSocket) socket).getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList();
+        X509Certificate certificate = chain.getFirst();
         ClusterName peer = memberOf(certificate);
+        Credentials own = current();
+        if (!own.trustedChains().contains(chain)) {
+            if (!Pem.trusts(own.trustManager(), chain)) {
+                throw new SSLPeerUnverifiedException(
+                        "the authority of " + peer + "'s certificate is no longer trusted");
+            }
+            own.trustedChains().add(chain);
+        }
         if (revocations
                 .revokedBefore(peer)
-                .filter(PeerAuthority.issueTime(certificate)::isBefore)
+                .filter(MemberAuthority.issueTime(certificate)::isBefore)
                 .isPresent()) {
             throw new SSLPeerUnverifiedException(
                     "the certificate of "

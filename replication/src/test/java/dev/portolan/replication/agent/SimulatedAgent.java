@@ -43,6 +43,11 @@ public final class SimulatedAgent {
     public interface Environment {
         long nowMillis();
 
+        /** Returns the time by which all wall clocks have jumped ahead of {@link #nowMillis}. */
+        default long jumpedMillis() {
+            return 0;
+        }
+
         /** Returns true once fault injection has ended. */
         boolean isFaultFree();
 
@@ -321,7 +326,7 @@ public final class SimulatedAgent {
         store(
                 new Snapshot(
                         new GenerationId(ledger().epochSeen(), number),
-                        environment.nowMillis(),
+                        environment.nowMillis() + environment.jumpedMillis(),
                         List.copyOf(volume)));
         lastSnapshotMillis = environment.nowMillis();
         environment.onSnapshot(number, volume.size());

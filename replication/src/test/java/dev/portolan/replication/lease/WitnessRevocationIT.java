@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.VolumeGroupFixture;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Tests that a revocation ends the votes on a connection that is already open, on either side. */
@@ -98,6 +100,36 @@ class WitnessRevocationIT {
 
             plain.setSoTimeout(20_000);
             assertThat(replies.read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void votesGoOnThroughARotationAndEndForTheOldKey() throws IOException {
+        var spec =
+                VolumeGroupFixture.spec(GROUP, VolumeGroup.Role.Secondary, List.of(), new Epoch(1));
+        var stored = new VolumeGroup(GROUP.namespace(), "db-data", spec, VolumeGroupStatus.EMPTY);
+        var listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        WitnessClient.Dialer dialer =
+                () -> new Socket(listener.getInetAddress(), listener.getLocalPort());
+        PeerTls witness = tls(WITNESS);
+        PeerTls primary = tls(PRIMARY);
+        Authority next = authority.authority().rotate(now);
+        try (var _ = WitnessServer.start(listener, witness, _ -> Optional.of(stored));
+                var client = new WitnessClient(WITNESS, dialer, primary);
+                var thief = new WitnessClient(WITNESS, dialer, tls(PRIMARY))) {
+            for (Authority stage : List.of(next, next.endOverlap())) {
+                assertThat(thief.ask(GROUP, new Epoch(2))).isEqualTo(new WitnessVote.Granted());
+                for (var agent :
+                        List.of(Map.entry(WITNESS, witness), Map.entry(PRIMARY, primary))) {
+                    var issued = new PeerAuthority(stage).issue(agent.getKey(), now);
+                    agent.getValue().reload(issued.authority(), issued.certificate(), issued.key());
+                    assertThat(client.ask(GROUP, new Epoch(2)))
+                            .isEqualTo(new WitnessVote.Granted());
+                }
+            }
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(thief.ask(GROUP, new Epoch(2))).isInstanceOf(WitnessVote.Refused.class);
+            }
         }
     }
 

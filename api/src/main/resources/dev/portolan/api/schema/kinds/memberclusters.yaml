@@ -140,6 +140,17 @@ spec:
                       name: {type: string, description: The name of the oldest matching alert.}
                       state: {type: string, enum: [Enforced, Limited, Reported], description: "Limited means that taint and divertTraffic do not apply, because too many members are out. Reported means that no action applies."}
                       actions: {$ref: dev.portolan.AlertActions, description: The actions that the policy asks for.}
+                credentials:
+                  type: array
+                  description: The tokens and certificates that the cluster's connections depend on, as far as they expire.
+                  items:
+                    type: object
+                    required: [name, expires, warnAfter]
+                    properties:
+                      name: {type: string, enum: [token, client-certificate, api-authority, agent, volumes, gateways], description: The credential.}
+                      expires: {type: string, format: date-time, description: The end of its validity.}
+                      warnAfter: {type: string, format: date-time, description: The time from which it should have been replaced.}
+                      generation: {type: integer, description: "The generation of Portolan's authority that has issued it."}
                 strays:
                   type: array
                   description: The first 500 copies that nothing places in the cluster and that no recorded cause removes. They keep running; see portolan strays.

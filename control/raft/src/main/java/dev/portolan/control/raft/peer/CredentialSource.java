@@ -2,6 +2,7 @@ package dev.portolan.control.raft.peer;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -19,14 +20,14 @@ public interface CredentialSource {
     NodeCredentials current() throws IOException;
 
     /**
-     * Returns the reason to refuse a peer's verified certificate, if any. Open connections are
-     * checked every second, so it must not block.
+     * Returns the reason to refuse a peer's verified chain, if any. Open connections are checked
+     * every second, so it must not block.
      */
-    default Optional<String> refusal(X509Certificate peer) {
+    default Optional<String> refusal(List<X509Certificate> chain) {
         return Optional.empty();
     }
 
-    /** Returns the same credentials with the given {@link #refusal}. */
+    /** Returns the same credentials with a further {@link #refusal}, which gets the peer's leaf. */
     default CredentialSource refusing(Function<X509Certificate, Optional<String>> check) {
         return new CredentialSource() {
             @Override
@@ -35,8 +36,8 @@ public interface CredentialSource {
             }
 
             @Override
-            public Optional<String> refusal(X509Certificate peer) {
-                return check.apply(peer);
+            public Optional<String> refusal(List<X509Certificate> chain) {
+                return check.apply(chain.getFirst()).or(() -> CredentialSource.this.refusal(chain));
             }
         };
     }

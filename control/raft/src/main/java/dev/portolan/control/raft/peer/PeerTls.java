@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -100,8 +101,11 @@ final class PeerTls {
 
     /** Returns a supplier of the current reason to refuse the peer's certificate. */
     Supplier<Optional<String>> refusalOf(SSLSocket socket) throws IOException {
-        var certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-        return () -> source.refusal(certificate);
+        List<X509Certificate> chain =
+                Stream.of(socket.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList();
+        return () -> source.refusal(chain);
     }
 
     /** Wraps a TLS error in an exception with an actionable message. */
