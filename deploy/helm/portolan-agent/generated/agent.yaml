@@ -26,6 +26,16 @@ rules:
                     portolan-summary-8, portolan-summary-9, portolan-summary-10, portolan-summary-11,
                     portolan-summary-12, portolan-summary-13, portolan-summary-14, portolan-summary-15]
   - {apiGroups: [""], resources: [services], resourceNames: [portolan-agent], verbs: [get]}
+  # The agent gives the control cluster its tokens: always in pull mode, and in push mode while no leader renews its Lease.
+  - {apiGroups: [""], resources: [secrets], resourceNames: [portolan-agent], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [portolan-join-token], verbs: [get]}
+  - {apiGroups: [""], resources: [serviceaccounts/token], resourceNames: [portolan], verbs: [create]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get]}
+---
+# The agent's key.
+apiVersion: v1
+kind: Secret
+metadata: {name: portolan-agent, namespace: portolan-system}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

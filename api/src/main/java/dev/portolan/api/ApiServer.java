@@ -52,7 +52,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int MAX_CONCURRENT_STREAMS = 1000;
 
     private static final int MAX_URL_BYTES = 16 * 1024;
-    private static final int MAX_HEADER_BYTES = 64 * 1024;
+    private static final int MAX_HEADER_BYTES = 16 * 1024;
 
     private final HttpsListener listener;
     private final KubernetesApi api;

@@ -1,6 +1,7 @@
 package dev.portolan.xds;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.RequestAuthenticator;
@@ -43,6 +44,10 @@ record ClientAccess(
                 instanceof AuthenticationResult.Authenticated client)) {
             return Optional.empty();
         }
+        // The connection leaves the pool of anonymous ones, from which a flood displaces it.
+        ClientConnection own = ClientConnection.of(connection);
+        var _ = own.beginRequest(client.identity());
+        own.endRequest();
         return Optional.of(
                 targets.stream()
                         .filter(CallTarget::isValid)

@@ -75,6 +75,14 @@ final class PolicyAuthorizer {
             return withAuthor(write.object(), previousAuthor);
         }
         if (!takesOver && previousAuthor.isPresent() && keepsAuthor(write, previousAuthor.get())) {
+            if (write.changes("spec", "overrides") && rank(caller) == 0) {
+                throw ApiErrors.forbidden(
+                        write.key(),
+                        "your overrides would act with the rights of \"%s\"; to use yours, set the annotation %s to a new value"
+                                .formatted(
+                                        previousAuthor.get().user(),
+                                        PolicyAuthor.TAKE_OVER_ANNOTATION));
+            }
             warnings.accept(
                     "the policy still uses only the clusters allowed to \"%s\"; to use yours, set the annotation %s to a new value"
                             .formatted(

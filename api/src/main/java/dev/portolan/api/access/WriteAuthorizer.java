@@ -58,6 +58,9 @@ public final class WriteAuthorizer {
      * Types that Portolan's controllers trust as their own state. Namespace roles never grant write
      * access to them.
      */
+    private static final ResourceKey VOLUME_AUTHORITY =
+            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "volume-authority");
+
     private static final Set<ResourceType> SYSTEM_OWNED_TYPES =
             Set.of(
                     ResourceType.PLACEMENTS,
@@ -191,6 +194,12 @@ public final class WriteAuthorizer {
 
     private void checkDelete(UserIdentity caller, ResourceKey key, Document object) {
         checkFederationKey(key);
+        if (key.equals(VOLUME_AUTHORITY)) {
+            throw ApiErrors.forbidden(
+                    key,
+                    "a new authority without an overlap could stop protected applications; run"
+                            + " `portolan authority rotate volumes`");
+        }
         checkSystemTypeAndNamespace(caller, key);
         if (PlacementPolicy.isType(key.type()) || OverridePolicy.isType(key.type())) {
             policyAuthorizer.checkSelectors(caller, key, object);

@@ -5,6 +5,10 @@ import dev.portolan.api.security.UserIdentity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
@@ -18,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +48,7 @@ public final class ClientConnection {
     static final int MAX_IDLE_CHECKS = 5;
 
     private static final int MAX_CONSOLIDATED_FLUSHES = 256;
+    private static final int MAX_ANSWERED_STREAMS = 4;
 
     private static final AttributeKey<ClientConnection> KEY =
             AttributeKey.valueOf(ClientConnection.class, "connection");
@@ -194,6 +201,45 @@ public final class ClientConnection {
                                 millis,
                                 TimeUnit.MILLISECONDS);
         var _ = channel.closeFuture().addListener(_ -> checks.cancel(false));
+    }
+
+    /**
+     * Bounds the HTTP/2 streams that a client leaves open after their responses, which no permit
+     * counts. The oldest is reset without an error (RFC 9113, section 8.1).
+     */
+    public void limitAnsweredStreams() {
+        ChannelHandlerContext context = channel.pipeline().context(Http2ConnectionHandler.class);
+        if (context == null || !(context.handler() instanceof Http2ConnectionHandler http2)) {
+            return;
+        }
+        SequencedSet<Integer> answered = new LinkedHashSet<>();
+        http2.connection()
+                .addListener(
+                        new Http2ConnectionAdapter() {
+                            @Override
+                            public void onStreamHalfClosed(Http2Stream stream) {
+                                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
+                                        && answered.add(stream.id())
+                                        && answered.size() > MAX_ANSWERED_STREAMS) {
+                                    int oldest = answered.removeFirst();
+                                    channel.eventLoop()
+                                            .execute(() -> {
+                                                var _ =
+                                                        http2.resetStream(
+                                                                context,
+                                                                oldest,
+                                                                Http2Error.NO_ERROR.code(),
+                                                                context.newPromise());
+                                                http2.flush(context);
+                                            });
+                                }
+                            }
+
+                            @Override
+                            public void onStreamClosed(Http2Stream stream) {
+                                answered.remove(stream.id());
+                            }
+                        });
     }
 
     private void onCertificateChecked(Optional<String> refusal) {

@@ -37,6 +37,7 @@ final class UserFlowAccount {
     private static final long MAX_READ_DELAY_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final long MAX_REQUESTS = 2048;
+    private static final long MAX_ANONYMOUS_REQUESTS = 512;
     private static final long MAX_POD_STREAMS = 64;
     private static final long MAX_BODY_BYTES = 16 << 20;
     private static final long MAX_OUTPUT_BYTES = 16 << 20;
@@ -130,7 +131,10 @@ final class UserFlowAccount {
                         kind == Kind.ANONYMOUS ? ANONYMOUS_SEATS : contention.maxSeats(), true);
         boolean isAdministrator = kind == Kind.ADMINISTRATOR;
         long factor = isAdministrator ? ADMINISTRATOR_FACTOR : 1;
-        requests = new UserShare(MAX_REQUESTS * factor, totals.requests());
+        requests =
+                new UserShare(
+                        kind == Kind.ANONYMOUS ? MAX_ANONYMOUS_REQUESTS : MAX_REQUESTS * factor,
+                        totals.requests());
         watches =
                 new UserShare(
                         isAdministrator ? MAX_ADMINISTRATOR_WATCHES : limits.maxWatches(),

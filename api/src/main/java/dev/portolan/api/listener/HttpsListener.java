@@ -83,6 +83,7 @@ public final class HttpsListener implements AutoCloseable {
                         .connectionHandler(connection -> {
                             logConnectionErrors(connection);
                             abortOnceRefused(connection, endpoint.security());
+                            ClientConnection.of(connection).limitAnsweredStreams();
                             onConnection.handle(connection);
                         })
                         .requestHandler(

@@ -106,7 +106,7 @@ public final class CertificateAuthority {
     /**
      * Switches to the keys that a rotation has stored.
      *
-     * @throws CertificateAuthorityException if they are those of another authority
+     * @throws CertificateAuthorityException if they are those of another authority, or older
      */
     public synchronized void update(Authority next) {
         if (!Authority.lineageOf(next.signer().leaf())
@@ -114,6 +114,14 @@ public final class CertificateAuthority {
             throw new CertificateAuthorityException(
                     "ca.crt is now that of another federation, and is not used: put the earlier"
                             + " files back");
+        }
+        if (next.generation() < keys.authority().generation()
+                || (next.signer().key().equals(keys.authority().signer().key())
+                        && next.previous().isPresent()
+                        && keys.authority().previous().isEmpty())) {
+            throw new CertificateAuthorityException(
+                    "ca.crt would bring a retired key back, and is not used: copy the newest files"
+                            + " here");
         }
         if (!next.equals(keys.authority())) {
             keys = Keys.of(next, clock.instant());

@@ -16,7 +16,7 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
-     * Replaces the file durably, and creates missing directories with mode 0700.
+     * Replaces the file durably, keeps its owner, and creates missing directories with mode 0700.
      *
      * @throws CertificateAuthorityException naming the file, if it cannot be written
      */
@@ -45,6 +45,11 @@ public final class PrivateFiles {
             Files.write(
                     temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
             if (replace) {
+                if (Files.exists(file)
+                        && !Files.getOwner(file).equals(Files.getOwner(temporaryFile))) {
+                    Files.setOwner(
+                            temporaryFile, Files.getOwner(file)); // The command runs under sudo.
+                }
                 Files.move(
                         temporaryFile,
                         file,

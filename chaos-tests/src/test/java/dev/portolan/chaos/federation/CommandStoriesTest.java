@@ -2,6 +2,7 @@ package dev.portolan.chaos.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -158,5 +159,30 @@ final class CommandStoriesTest {
 
     private String status(ResourceKey key, String field) {
         return federation.operator.get(key).orElseThrow().text("status", field);
+    }
+
+    @Test
+    void aDrillStartsNothingWhereTheWorkloadMayNotRun(@TempDir Path own) {
+        var cordoned = new VirtualFederation(1, own);
+        cordoned.play(new Act.Apply("orders"), new Act.Wait(60));
+        String replica =
+                cordoned.operator
+                        .get(Manifests.PROTECTED)
+                        .orElseThrow()
+                        .node()
+                        .at("/status/replicas/0/member")
+                        .asText();
+        Manifests.MEMBERS.stream().skip(1).forEach(member -> cordoned.play(Act.cordon(member)));
+        cordoned.play(
+                new Act.Wait(15),
+                new Act.Recover(RecoveryOperation.Type.Drill, replica),
+                new Act.Wait(15));
+
+        assertThat(cordoned.leader().list(ResourceType.RECOVERY_OPERATIONS, Namespace.NONE))
+                .map(drill -> drill.content().text("status", "message"))
+                .singleElement()
+                .asString()
+                .contains("may not run in " + replica);
+        assertThat(cordoned.member(replica).list(ResourceType.VOLUME_DRILLS)).isEmpty();
     }
 }

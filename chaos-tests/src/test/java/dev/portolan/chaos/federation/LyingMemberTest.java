@@ -125,7 +125,7 @@ final class LyingMemberTest {
                         forged.withObject("/metadata")
                                 .put("creationTimestamp", "2001-01-01T00:00:00Z")
                                 .remove("ownerReferences");
-                        exaggerate(type, forged);
+                        exaggerate(type, forged, random);
                     });
             if (type.equals(ResourceType.VOLUME_GROUPS)) {
                 offerRetainedCopy(
@@ -134,7 +134,7 @@ final class LyingMemberTest {
         }
     }
 
-    private static void exaggerate(ResourceType type, ObjectNode forged) {
+    private static void exaggerate(ResourceType type, ObjectNode forged, Random random) {
         if (type.equals(ResourceType.ENDPOINT_SLICES)) {
             forged.putArray("endpoints").addObject().putArray("addresses").add(ADDRESS);
         } else if (type.equals(ResourceType.SERVICES)) {
@@ -144,6 +144,11 @@ final class LyingMemberTest {
                     .put("name", "http")
                     .put("port", 666)
                     .put("protocol", "TCP");
+        } else if (type.equals(ResourceType.VOLUME_GROUPS) && random.nextInt(4) > 0) {
+            forged.withObject("/status")
+                    .put("generation", HUGE)
+                    .put("cutTime", "2099-01-01T00:00:00Z")
+                    .put("writable", false);
         } else if (type.equals(ResourceType.VOLUME_GROUPS)) {
             forged.withObject("/spec")
                     .put("epoch", HUGE)

@@ -142,7 +142,9 @@ final class VirtualVolumeGroup implements SimulatedAgent.Environment {
     }
 
     boolean isFenced(ClusterName member) {
-        return !agents.isEmpty() && ledger.isFenced(member);
+        return !agents.isEmpty()
+                && (ledger.isFenced(member)
+                        || (agents.containsKey(member) && !agents.get(member).isWritable()));
     }
 
     /** Returns the members whose write gate is open. */

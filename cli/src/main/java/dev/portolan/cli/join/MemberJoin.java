@@ -448,6 +448,15 @@ public final class MemberJoin {
         if (!planner.staysInPullMode()) {
             registry.delete(secret);
         }
+        // After a restore of an older api.pki, what the agent has learnt would lock it out.
+        cluster.get(AgentObjects.PEERS)
+                .ifPresent(_ ->
+                        cluster.patch(
+                                AgentObjects.PEERS,
+                                patch ->
+                                        patch.withObject("/data")
+                                                .putNull(AgentObjects.AUTHORITIES_KEY)
+                                                .putNull(AgentObjects.GENERATION_KEY)));
         cluster.apply(registry.issueJoinToken(secret, JOIN_TOKEN_VALIDITY).memberSecret());
         if (planner.wasInstalledInPullMode()) {
             restart(MemberManifests.AGENT);

@@ -101,7 +101,7 @@ public final class AuthorityCommand {
                                             + " kubectl would fail until it has the new ca.crt; to"
                                             + " accept that, add --force");
                             }
-                            return authority.rotate(Instant.now());
+                            return authority.renewIfDue(Instant.now()).rotate(Instant.now());
                         });
         print(
                 target,

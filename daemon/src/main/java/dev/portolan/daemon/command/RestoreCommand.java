@@ -102,7 +102,7 @@ final class RestoreCommand implements Callable<Integer> {
                             + contents.metadata().takenAt()
                             + " would work again. Back up what is left of the old cluster, and name"
                             + " that file in --revocations-from. If nothing is left, or nothing was"
-                            + " revoked since, add --accept-lost-revocations");
+                            + " revoked or rotated since, add --accept-lost-revocations");
         }
         return contents;
     }

@@ -10,11 +10,15 @@ import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalControlCluster;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
+import dev.portolan.members.credentials.MemberAuthority;
 import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.fixture.FakeControlCluster;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
@@ -38,6 +42,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -227,6 +232,51 @@ class BackupCommandIT {
                                     .textMap("data"))
                     .isEqualTo(Map.of("beta", time));
             assertThat(restored.apply(key(OBJECT_COUNT))).isEmpty();
+        }
+    }
+
+    @Test
+    void aRestoreKeepsALaterRotationAndWarnsOfAnExpiredToken() {
+        Path monday = directory.resolve("monday.backup");
+        Path friday = directory.resolve("friday.backup");
+        ResourceKey volumes = MemberAuthority.VOLUMES.key();
+        Authority leaked = Authority.create("test", Instant.now());
+        put(volumes, MemberAuthority.write(SecretData.create(volumes, Map.of()), leaked));
+        var secret = new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "alpha");
+        put(
+                secret,
+                SecretData.create(
+                        secret,
+                        Map.of(
+                                "token",
+                                "a."
+                                        + Base64.getUrlEncoder()
+                                                .encodeToString("{\"exp\": 60}".getBytes(UTF_8))
+                                        + ".b")));
+        put(
+                MemberCluster.key(new ClusterName("alpha")),
+                Document.parse(
+"""
+{"metadata": {"name": "alpha"}, "spec": {"endpoint": "https://alpha", "credentialsRef": {"namespace": "portolan-system", "name": "alpha"}}}
+"""));
+        createBackup(monday);
+        put(
+                volumes,
+                MemberAuthority.write(
+                        SecretData.create(volumes, Map.of()), leaked.rotate(Instant.now())));
+        createBackup(friday);
+
+        assertThat(restore(monday, friday, directory.resolve("home")).err())
+                .contains("the token of alpha expired at 1970-01-01T00:01:00Z. Join it again.");
+        try (ControlNode node = startSingleNode(directory.resolve("home/raft"))) {
+            assertThat(
+                            MemberAuthority.read(
+                                            node.store()
+                                                    .get(volumes, ReadConsistency.LINEARIZABLE)
+                                                    .orElseThrow()
+                                                    .content())
+                                    .generation())
+                    .isEqualTo(2);
         }
     }
 

@@ -300,6 +300,7 @@ class RevocationIT {
     void theAuthorityRotatesNodeByNodeWithoutAFailedCall() throws Exception {
         IssuedCertificate old = authority.issueClient(UserIdentity.administrator("fay"));
         SSLContext resumable = tls(old);
+        var first = new AuthorityFiles(directory).read();
         try (var admin =
                         new ControlClient(
                                 UserKubeconfig.find(b.kubeconfig().toString(), Map.of()));
@@ -356,6 +357,8 @@ class RevocationIT {
                 copyAuthorityTo(nodes.get(2), 2);
             }
             await().atMost(TIMEOUT).untilAsserted(() -> succeed("authority", "status"));
+            assertThat(succeed("doctor"))
+                    .contains("control: generation 2", "is still trusted", "api.pki on b expires");
             String newToken = token.apply(b);
             assertThat(status(watch)).isEqualTo(200);
             assertThat(status(a, resumable)).isEqualTo(200);
@@ -365,6 +368,8 @@ class RevocationIT {
             copyAuthorityTo(a, 1);
             copyAuthorityTo(b, 1);
             awaitEnd(watch);
+            assertThatThrownBy(() -> a.node().authority().update(first))
+                    .hasMessageContaining("retired key");
             assertThat(status(a, oldToken)).isEqualTo(401);
             assertThat(status(a, newToken)).isEqualTo(200);
             assertThat(status(a, resumable)).as("a resumed TLS session").isEqualTo(401);

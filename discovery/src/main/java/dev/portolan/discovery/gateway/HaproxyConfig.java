@@ -62,6 +62,7 @@ public final class HaproxyConfig {
             frontend monitor
               mode http
               maxconn 64
+              timeout http-request 3s
               bind <monitor>
               http-request use-service prometheus-exporter if { path /metrics }
               default_backend health

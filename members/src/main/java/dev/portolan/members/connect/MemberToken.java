@@ -1,15 +1,21 @@
 package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Comparators;
 
+import dev.portolan.model.cluster.MemberCredential;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An expiring token of the ServiceAccount {@code portolan-system/portolan}, with which the control
@@ -31,6 +37,9 @@ public record MemberToken(String value, Instant issued, Instant renewAfter) {
 
     private static final String ISSUED_KEY = "issued";
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+
+    /** The end of the year 9999, after which RFC 3339 has no dates. */
+    private static final long MAX_EPOCH_SECOND = 253_402_300_799L;
 
     private static final String PATH =
             "api/v1/namespaces/portolan-system/serviceaccounts/portolan/token";
@@ -67,6 +76,30 @@ public record MemberToken(String value, Instant issued, Instant renewAfter) {
                 issued.toString(),
                 RENEW_AFTER_KEY,
                 renewAfter.toString());
+    }
+
+    /** Reads the dates of a JSON Web Token (RFC 7519). Other tokens show no expiry. */
+    public static Optional<MemberCredential> datesOf(String token) {
+        String[] parts = token.split("\\.", 4);
+        try {
+            Document claims =
+                    parts.length == 3
+                            ? Document.parse(Base64.getUrlDecoder().decode(parts[1]))
+                            : Document.empty();
+            Function<String, Instant> time =
+                    claim ->
+                            Instant.ofEpochSecond(
+                                    Math.clamp(claims.at(claim).asLong(), 0, MAX_EPOCH_SECOND));
+            return claims.has("exp")
+                    ? Optional.of(
+                            MemberCredential.of(
+                                    "token",
+                                    Comparators.min(time.apply("iat"), time.apply("exp")),
+                                    time.apply("exp")))
+                    : Optional.empty();
+        } catch (IllegalArgumentException | DocumentException _) {
+            return Optional.empty();
+        }
     }
 
     /** Returns true if the leader renews the token in a Secret. */

@@ -34,8 +34,8 @@ import java.util.function.Consumer;
  */
 public final class TokenRenewal implements Reconciler<ResourceKey> {
     /**
-     * The requested token lifetime. After an outage of two thirds of it, a member may have to join
-     * again.
+     * The requested token lifetime. After an outage of two thirds of it, the member's agent may
+     * have to send a new token.
      */
     public static final Duration LIFETIME = Duration.ofDays(30);
 

@@ -1,22 +1,18 @@
 package dev.portolan.members.credentials;
 
-import com.google.common.collect.Comparators;
-
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberCredential;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +25,6 @@ import java.util.stream.Stream;
  * @param credentials empty if the Secret is unusable, which the condition Ready reports
  */
 public record CredentialExpiries(List<MemberCredential> credentials) {
-    /** The end of the year 9999, after which RFC 3339 has no dates. */
-    private static final long MAX_EPOCH_SECOND = 253_402_300_799L;
 
     public CredentialExpiries {
         credentials = List.copyOf(credentials);
@@ -80,7 +74,7 @@ public record CredentialExpiries(List<MemberCredential> credentials) {
             MemberCredentials access = MemberAccess.of(spec, secret).credentials();
             return new CredentialExpiries(
                     Stream.of(
-                                    access.token().flatMap(CredentialExpiries::ofToken),
+                                    access.token().flatMap(MemberToken::datesOf),
                                     access.clientCertificate()
                                             .map(client ->
                                                     MemberCredential.of(
@@ -111,29 +105,5 @@ public record CredentialExpiries(List<MemberCredential> credentials) {
 
     private static List<X509Certificate> parse(String pem) {
         return Pem.parseCertificates("the Secret", pem);
-    }
-
-    /** Reads the dates of a JSON Web Token (RFC 7519). Other tokens show no expiry. */
-    private static Optional<MemberCredential> ofToken(String token) {
-        String[] parts = token.split("\\.", 4);
-        try {
-            Document claims =
-                    parts.length == 3
-                            ? Document.parse(Base64.getUrlDecoder().decode(parts[1]))
-                            : Document.empty();
-            Function<String, Instant> time =
-                    claim ->
-                            Instant.ofEpochSecond(
-                                    Math.clamp(claims.at(claim).asLong(), 0, MAX_EPOCH_SECOND));
-            return claims.has("exp")
-                    ? Optional.of(
-                            MemberCredential.of(
-                                    "token",
-                                    Comparators.min(time.apply("iat"), time.apply("exp")),
-                                    time.apply("exp")))
-                    : Optional.empty();
-        } catch (IllegalArgumentException | DocumentException _) {
-            return Optional.empty();
-        }
     }
 }

@@ -2,8 +2,10 @@ package dev.portolan.members.pull;
 
 import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.ConnectionShares;
 import dev.portolan.model.net.HostPort;
 
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -39,13 +40,8 @@ public final class AgentEndpoint {
 
     private final AgentRegistry registry;
     private final Supplier<Optional<AgentTunnels>> tunnels;
-    private final Semaphore anonymousPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
-
-    /**
-     * A separate limit, so that unauthenticated clients cannot block the renewals of registered
-     * agents.
-     */
-    private final Semaphore agentPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
+    private final ConnectionShares<HttpConnection> registrations =
+            new ConnectionShares<>(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
      * @param tunnels supplies this node's tunnels; empty unless it is the leader
@@ -119,8 +115,10 @@ public final class AgentEndpoint {
 
     private void register(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
-        Semaphore permits =
-                registry.isRegisteredAgent(member, clientKey) ? agentPermits : anonymousPermits;
+        Object client =
+                registry.isRegisteredAgent(member, clientKey)
+                        ? member
+                        : request.remoteAddress().hostAddress();
         String length = String.valueOf(request.getHeader("Content-Length"));
         if (!length.matches("\\d{1,9}")
                 || Integer.parseInt(length) > MAX_BODY_BYTES
@@ -129,9 +127,8 @@ public final class AgentEndpoint {
                     request,
                     413,
                     "a registration needs a Content-Length of at most " + MAX_BODY_BYTES);
-        } else if (!permits.tryAcquire()) {
-            reply(request, 429, "too many registrations at once; try again");
         } else {
+            registrations.add(client, request.connection()).ifPresent(HttpConnection::close);
             var body = request.body();
             Thread.ofVirtual()
                     .name("agent-registration")
@@ -143,7 +140,7 @@ public final class AgentEndpoint {
                         } catch (IOException | InterruptedException e) {
                             reply(request, 408, "the body did not arrive: " + e.getMessage());
                         } finally {
-                            permits.release();
+                            registrations.remove(client, request.connection());
                         }
                     });
         }

@@ -113,7 +113,7 @@ final class AgentRegistration {
                                         options.memberCaCertificate(),
                                         token.value())));
         if (joinToken.isEmpty() && !identity.certificate().isEmpty()) {
-            // A certificate spares the request the queue of anonymous clients.
+            // With a certificate, a flood from the same address does not displace the request.
             try {
                 return post(node, tlsOf(identity), body);
             } catch (IOException e) {

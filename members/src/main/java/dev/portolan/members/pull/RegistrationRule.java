@@ -45,6 +45,12 @@ final class RegistrationRule {
             PullProtocol.Registration request,
             Optional<String> clientKey,
             Instant now) {
+        // The signature of an old registration is still valid, so its token must not be.
+        if (MemberToken.datesOf(request.memberToken())
+                .filter(token -> now.isAfter(token.expires()))
+                .isPresent()) {
+            return new Denied("the member's token has expired; check the clocks");
+        }
         Map<String, String> values = new TreeMap<>();
         values.put(MemberToken.TOKEN_KEY, request.memberToken());
         values.put(MemberToken.CA_CERTIFICATE_KEY, request.memberAuthority());
@@ -66,7 +72,7 @@ final class RegistrationRule {
         }
         String usedBy = secret.value(JoinToken.USED_BY_KEY).orElse("");
         if (!usedBy.isEmpty()) {
-            // Accept a retry after a lost response. It changes nothing, and its certificate is
+            // Accept a retry after a lost response. It changes no token, and its certificate is
             // useless without the same private key.
             return usedBy.equals(request.publicKey())
                     ? new Accepted(secret.secret())

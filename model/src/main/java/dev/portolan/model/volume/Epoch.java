@@ -11,6 +11,8 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
     /** The epoch before the first primary is chosen. */
     public static final Epoch NONE = new Epoch(0);
 
+    private static final int MAX_LOST_EPOCHS = 10_000;
+
     @JsonCreator
     public Epoch {
         if (value < 0) {
@@ -20,6 +22,14 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
 
     public Epoch next() {
         return new Epoch(value + 1);
+    }
+
+    /**
+     * Returns the latest epoch that another member may report to one that knows this. It bounds the
+     * log entries with which a group catches up, after a restore or a lie.
+     */
+    public Epoch horizon() {
+        return new Epoch(value + MAX_LOST_EPOCHS);
     }
 
     @Override

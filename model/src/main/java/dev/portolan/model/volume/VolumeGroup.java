@@ -153,6 +153,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
         public ClaimStorage {
             requireClaimName(claim);
             size = size.isEmpty() ? "1Gi" : size;
+            var _ = Bytes.parse(size);
             accessModes =
                     accessModes.isEmpty() ? List.of("ReadWriteOnce") : List.copyOf(accessModes);
             labels = ImmutableCopy.of(labels);

@@ -24,6 +24,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.imports.ImportNames;
@@ -143,7 +144,7 @@ final class DerivedObjects {
             objects =
                     objects.updated(
                             authority.keyInMember(),
-                            secretFrom(authority, members.values(), snapshot));
+                            secretFrom(authority, members.values(), snapshot, view));
         }
         inventoryKeys = replace(inventoryKeys, inventoryObjects(snapshot, member, view, catalog));
         lastSnapshot = snapshot;
@@ -223,10 +224,21 @@ final class DerivedObjects {
     private Optional<Document> secretFrom(
             MemberAuthority authority,
             Collection<MemberCluster> members,
-            FederationSnapshot snapshot) {
+            FederationSnapshot snapshot,
+            MemberView view) {
         Function<ResourceKey, Optional<Document>> stored =
                 key -> snapshot.objects().find(key).map(StoredObject::content);
-        Document own = stored.apply(authority.secretOf(name)).orElseGet(Document::empty);
+        // A volume agent that the state does not know keeps its certificate, or its pods would
+        // stop.
+        Document own =
+                stored.apply(authority.secretOf(name))
+                        .or(() ->
+                                Optional.ofNullable(
+                                                view.managedObjects().get(authority.keyInMember()))
+                                        .filter(_ ->
+                                                authority == MemberAuthority.VOLUMES
+                                                        && apisOf(view).contains(VolumeGroup.API)))
+                        .orElseGet(Document::empty);
         return MemberAuthority.certificateIn(own)
                 .map(certificate -> {
                     Document secret =

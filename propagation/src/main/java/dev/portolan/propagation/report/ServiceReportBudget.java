@@ -45,11 +45,17 @@ final class ServiceReportBudget {
     synchronized boolean tryReplace(ResourceKey key, MemberService report) {
         long growthBytes = estimateBytes(report) - bytesByReport.getOrDefault(key, 0L);
         if (growthBytes > 0
-                && bytesByNamespace.getOrDefault(key.namespace(), 0L) + growthBytes > maxBytes) {
+                && bytesByNamespace.getOrDefault(key.namespace(), 0L) + growthBytes
+                        > limitFor(report)) {
             return false;
         }
         count(key, Optional.of(report));
         return true;
+    }
+
+    /** Any member can fill a namespace with exports, so the placed ones have a reserve. */
+    private long limitFor(MemberService report) {
+        return report.spec().placed() ? maxBytes + maxBytes / 4 : maxBytes;
     }
 
     private static long estimateBytes(MemberService report) {

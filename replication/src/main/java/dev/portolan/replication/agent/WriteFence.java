@@ -123,7 +123,7 @@ public record WriteFence(
                             ? counting(votes.withWitnessVote(witness, asked))
                             : this;
             case WitnessVote.Superseded(Epoch newer) ->
-                    newer.compareTo(ledger.epochSeen()) > 0
+                    newer.compareTo(ledger.epochSeen()) > 0 && newer.compareTo(epoch.horizon()) <= 0
                             ? new WriteFence(ledger, Optional.empty(), LeaseVotes.NONE, newer)
                             : this;
             case WitnessVote.Refused _ -> this;

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -121,6 +122,7 @@ public final class BackupRepository implements AutoCloseable {
     private final AtomicLong transferredBytes = new AtomicLong();
     private Optional<RateLimiter> kibibytes = Optional.empty();
     private volatile @Nullable Map<String, ObjectStore.Item> data;
+    private volatile boolean isFlooded;
 
     /**
      * @param store stays open after {@link #close}
@@ -165,10 +167,37 @@ public final class BackupRepository implements AutoCloseable {
      * @param unknown the keys that no holder of the folder's key has named
      */
     public record Indexes(Map<String, List<Entry>> backups, List<String> unknown) {
+        private static final int MAX_UNKNOWN = 10_000;
+
         /**
+         * Lists the indexes with a prefix, however many other objects lie among them.
+         *
          * @param keys returns the access with the key of a folder
          */
-        public static Indexes of(
+        public static Indexes in(
+                ObjectStore store, String prefix, Function<String, BucketAccess> keys)
+                throws IOException {
+            var unknown = new AtomicInteger();
+            return of(
+                    store.list(
+                            INDEXES + prefix,
+                            key ->
+                                    (!key.endsWith("/")
+                                                    && of(
+                                                                    List.of(
+                                                                            new ObjectStore.Item(
+                                                                                    key,
+                                                                                    "",
+                                                                                    0,
+                                                                                    Instant.EPOCH)),
+                                                                    keys)
+                                                            .unknown
+                                                            .isEmpty())
+                                            || unknown.incrementAndGet() <= MAX_UNKNOWN),
+                    keys);
+        }
+
+        private static Indexes of(
                 List<ObjectStore.Item> listed, Function<String, BucketAccess> keys) {
             Map<String, ObjectStore.Item> byKey = Maps.uniqueIndex(listed, ObjectStore.Item::key);
             Map<String, List<Entry>> backups = new TreeMap<>();
@@ -226,7 +255,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Returns the backups, newest first. */
     public List<Entry> backups() throws IOException {
-        return Indexes.of(store.list(INDEXES + folder + "/"), _ -> access)
+        return Indexes.in(store, folder + "/", _ -> access)
                 .backups()
                 .getOrDefault(folder, List.of());
     }
@@ -287,7 +316,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Reads a data object. */
     public void read(String name, Reader reader) throws IOException {
-        ObjectStore.Item item = data().get(name);
+        ObjectStore.Item item = find(name).orElse(null);
         if (item == null) {
             throw missing(dataKey(name));
         }
@@ -542,11 +571,23 @@ public final class BackupRepository implements AutoCloseable {
         }
     }
 
+    /** Asks for each object if a member has flooded the folder, so that a restore still works. */
+    private Optional<ObjectStore.Item> find(String name) throws IOException {
+        try {
+            if (!isFlooded) {
+                return Optional.ofNullable(data().get(name));
+            }
+        } catch (ObjectStore.TooManyObjectsException _) {
+            isFlooded = true;
+        }
+        return store.list(dataKey(name), dataKey(name)::equals).stream().findFirst();
+    }
+
     private Map<String, ObjectStore.Item> data() throws IOException {
         Map<String, ObjectStore.Item> known = data;
         if (known == null) {
             known =
-                    store.list(dataKey("")).stream()
+                    store.list(dataKey(""), _ -> true).stream()
                             .collect(
                                     Collectors.toMap(
                                             ObjectStore.Item::name,

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The objects below one prefix of a bucket. Keys are relative to it. Blocking and thread-safe. A
@@ -31,7 +32,25 @@ public interface ObjectStore extends AutoCloseable {
      * Lists the objects whose keys have a prefix. Of several versions it returns the first, and it
      * ignores delete markers. So nobody can hide a locked object.
      */
-    List<Item> list(String prefix) throws IOException;
+    default List<Item> list(String prefix) throws IOException {
+        return list(prefix, _ -> true);
+    }
+
+    /**
+     * Lists only the wanted keys, so that others do not count against the limit.
+     *
+     * @throws TooManyObjectsException beyond {@link #MAX_LISTED}
+     */
+    List<Item> list(String prefix, Predicate<String> wanted) throws IOException;
+
+    /** The failure of a list that would not fit into memory. */
+    final class TooManyObjectsException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public TooManyObjectsException(String place) {
+            super(place + " has more than " + MAX_LISTED + " objects");
+        }
+    }
 
     /** Replaces the content of a file with an object. */
     void get(Item item, Path file) throws IOException;

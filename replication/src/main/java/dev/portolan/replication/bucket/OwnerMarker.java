@@ -113,9 +113,7 @@ public record OwnerMarker(int format, String federation, String keyCheck) {
     /** Without a marker, the backups themselves show whether the key is theirs. */
     private static void checkKeyOnAnyBackup(ObjectStore store, BucketAccess access)
             throws IOException {
-        var indexes =
-                BackupRepository.Indexes.of(
-                        store.list(BackupRepository.INDEXES), access::forFolder);
+        var indexes = BackupRepository.Indexes.in(store, "", access::forFolder);
         if (indexes.backups().isEmpty() && !indexes.unknown().isEmpty()) {
             throw wrongKey(access);
         }

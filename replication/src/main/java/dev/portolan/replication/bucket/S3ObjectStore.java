@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -115,15 +116,25 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
-    public List<Item> list(String prefix) throws IOException {
-        List<Item> items =
-                call("list", prefix, () -> versions(root + prefix).limit(MAX_LISTED + 1).toList());
-        if (items.size() > MAX_LISTED) {
-            throw new IOException(s3 + "/" + prefix + " has more than " + MAX_LISTED + " objects");
-        }
+    public List<Item> list(String prefix, Predicate<String> wanted) throws IOException {
         // The versions of a key come newest first.
         Map<String, Item> first = new TreeMap<>();
-        items.forEach(item -> first.put(item.key(), item));
+        boolean fits =
+                call(
+                        "list",
+                        prefix,
+                        () ->
+                                versions(root + prefix)
+                                        .filter(item ->
+                                                first.containsKey(item.key())
+                                                        || wanted.test(item.key()))
+                                        .allMatch(item -> {
+                                            first.put(item.key(), item);
+                                            return first.size() <= MAX_LISTED;
+                                        }));
+        if (!fits) {
+            throw new TooManyObjectsException(s3 + "/" + prefix);
+        }
         return List.copyOf(first.values());
     }
 

@@ -361,7 +361,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
 
     private static Indexes list(ObjectStore bucket, BucketAccess access, String prefix)
             throws IOException {
-        return Indexes.of(bucket.list(BackupRepository.INDEXES + prefix), access::forFolder);
+        return Indexes.in(bucket, prefix, access::forFolder);
     }
 
     /** The damage of a volume's backup is in the status of its application. */

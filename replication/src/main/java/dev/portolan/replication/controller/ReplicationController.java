@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /**
@@ -52,6 +53,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
             ApplicationViewReader reader,
             ReplicationOptions options,
             Ticker ticker,
+            ExecutorService requests,
             Term term) {
         this.ports = ports;
         interval = options.reconcileInterval();
@@ -60,7 +62,7 @@ final class ReplicationController implements Reconciler<ResourceKey> {
         running = Stopwatch.createStarted(ticker);
         this.reader = reader;
         reconciler = new ReplicationReconciler(options);
-        runner = new ReplicationEffectRunner(ports);
+        runner = new ReplicationEffectRunner(ports, requests, options.memberTimeout().dividedBy(3));
         operationWriter = new OperationStatusWriter(ports);
         finalizer = new ProtectionFinalizer(ports);
     }

@@ -125,7 +125,12 @@ public final class ReplicationControllers {
                                 PER_KEY,
                                 term ->
                                         new ReplicationController(
-                                                ports, readers.get(), options, ticker, term))
+                                                ports,
+                                                readers.get(),
+                                                options,
+                                                ticker,
+                                                requests,
+                                                term))
                         .withBatchDelay(step.dividedBy(4))
                         .withMaxBackoff(step),
                 Controller.of(

@@ -1,5 +1,7 @@
 package dev.portolan.replication.controller;
 
+import com.google.common.base.Throwables;
+
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.RemovalCause;
 import dev.portolan.model.control.Term;
@@ -19,7 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Executes the effects of one reconciliation of a ProtectedApplication against the store, the Raft
@@ -30,13 +41,25 @@ final class ReplicationEffectRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationEffectRunner.class);
 
     private final ReplicationControllers.Ports ports;
+    private final ExecutorService requests;
+    private final Duration patience;
 
-    ReplicationEffectRunner(ReplicationControllers.Ports ports) {
+    /** The writes to replicas that are in flight. */
+    private final Set<List<?>> writing = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param patience the longest wait for a write to a replica
+     */
+    ReplicationEffectRunner(
+            ReplicationControllers.Ports ports, ExecutorService requests, Duration patience) {
         this.ports = ports;
+        this.requests = requests;
+        this.patience = patience;
     }
 
     /** Returns false if an effect failed, and the remaining ones were skipped. */
-    boolean run(StoredObject application, List<ReplicationEffect> effects, Term term) {
+    boolean run(StoredObject application, List<ReplicationEffect> effects, Term term)
+            throws InterruptedException {
         for (ReplicationEffect effect : effects) {
             boolean succeeded =
                     switch (effect) {
@@ -45,7 +68,11 @@ final class ReplicationEffectRunner {
                         case ReplicationEffect.UpdateStatus update ->
                                 updateStatus(application, update);
                         case ReplicationEffect.ApplySpec apply -> {
-                            applySpec(apply, term);
+                            if (apply.spec().primary().equals(Optional.of(apply.member()))) {
+                                applySpec(apply, term);
+                            } else {
+                                applyToReplica(apply, term);
+                            }
                             yield true;
                         }
                         case ReplicationEffect.WriteCredentials write -> {
@@ -117,6 +144,31 @@ final class ReplicationEffectRunner {
                 lease.holder(),
                 lease.entries());
         return written;
+    }
+
+    /** A slow write goes on in the background, because the primary may wait for the next vote. */
+    private void applyToReplica(ReplicationEffect.ApplySpec apply, Term term)
+            throws InterruptedException {
+        List<?> target = List.of(apply.member(), apply.group());
+        if (!writing.add(target)) {
+            return;
+        }
+        try {
+            requests.submit(
+                            () -> {
+                                try {
+                                    applySpec(apply, term);
+                                } finally {
+                                    writing.remove(target);
+                                }
+                            })
+                    .get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            LOG.debug("event=member-slow member={} group={}", apply.member(), apply.group());
+        } catch (ExecutionException e) {
+            Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+            throw new IllegalStateException(e);
+        }
     }
 
     private void applySpec(ReplicationEffect.ApplySpec apply, Term term) {

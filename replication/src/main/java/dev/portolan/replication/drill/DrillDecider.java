@@ -2,6 +2,7 @@ package dev.portolan.replication.drill;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.DrillOptions;
@@ -69,11 +70,22 @@ public final class DrillDecider {
         if (workload.isEmpty()) {
             return Optional.of(status.failed("Aborted", "the workload was deleted", now));
         }
+        Optional<String> barrier = drill.drillMember().flatMap(member -> barrierTo(member, view));
+        if (barrier.isPresent()) {
+            return Optional.of(status.failed("InvalidTarget", barrier.get(), now));
+        }
         Instant deadline =
                 status.startTime().orElseThrow().plusSeconds(options(drill).timeoutSeconds());
         return now.isAfter(deadline)
                 ? Optional.of(finish(drill, Optional.empty(), status.message(), now))
                 : Optional.empty();
+    }
+
+    /** A drill runs the tenant's newest code, so it goes only where the workload may. */
+    private static Optional<String> barrierTo(ClusterName member, ApplicationView view) {
+        return Optional.ofNullable(view.verdicts().get(member))
+                .filter(PlacementVerdict::isBarred)
+                .map(verdict -> "the workload may not run in " + member + ": " + verdict.reason());
     }
 
     private static boolean isMoving(ApplicationView view) {
@@ -130,7 +142,14 @@ public final class DrillDecider {
         Optional<ClusterName> target =
                 drill.spec()
                         .target()
-                        .or(() -> view.application().defaultTarget(type, view::isReady));
+                        .or(() ->
+                                view.application()
+                                        .defaultTarget(
+                                                type,
+                                                member ->
+                                                        view.isReady(member)
+                                                                && barrierTo(member, view)
+                                                                        .isEmpty()));
         if (target.isEmpty()) {
             return Status.PENDING.failed(
                     "NoTarget", ProtectedApplication.noDefaultTarget(type), now);

@@ -23,6 +23,9 @@ import java.util.stream.LongStream;
  * label, so that no Service or controller of the real application selects them. Pure.
  */
 public final class DrillManifests {
+    /** No more can be protected. An override may ask for any number. */
+    private static final int MAX_PODS = 256;
+
     private final RecoveryOperation drill;
     private final String name;
     private final Document workload;
@@ -145,7 +148,7 @@ public final class DrillManifests {
         int count =
                 workload.items("spec", "volumeClaimTemplates").isEmpty()
                         ? 1
-                        : Math.max(1, workload.at("spec", "replicas").asInt(1));
+                        : Math.clamp(workload.at("spec", "replicas").asInt(1), 1, MAX_PODS);
         long first = workload.at("spec", "ordinals", "start").asLong();
         return LongStream.range(first, first + count)
                 .mapToObj(ordinal ->

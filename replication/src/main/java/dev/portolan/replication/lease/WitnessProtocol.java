@@ -24,6 +24,7 @@ final class WitnessProtocol {
     private static final int SUPERSEDED = 2;
     private static final int REFUSED = 3;
     private static final int BUFFER_BYTES = 512;
+    private static final int MAX_GROUP_NAME_BYTES = 1024;
 
     private final DataInputStream in;
     private final DataOutputStream out;
@@ -51,7 +52,7 @@ final class WitnessProtocol {
                     "the lease request has version " + version + "; expected " + VERSION);
         }
         try {
-            return new Request(GroupName.parse(in.readUTF()), readEpoch());
+            return new Request(GroupName.parse(readGroupName()), readEpoch());
         } catch (IllegalArgumentException e) {
             throw new IOException("the lease request names no valid group", e);
         }
@@ -80,6 +81,15 @@ final class WitnessProtocol {
             case REFUSED -> new WitnessVote.Refused(in.readUTF());
             default -> throw new ProtocolException("the vote has the unknown type " + type);
         };
+    }
+
+    private String readGroupName() throws IOException {
+        in.mark(Short.BYTES);
+        if (in.readUnsignedShort() > MAX_GROUP_NAME_BYTES) {
+            throw new ProtocolException("the group's name is too long");
+        }
+        in.reset();
+        return in.readUTF();
     }
 
     private Epoch readEpoch() throws IOException {

@@ -1,6 +1,7 @@
 package dev.portolan.replication.lease;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.ConnectionShares;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -33,12 +33,15 @@ public final class WitnessServer implements AutoCloseable {
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     /** A primary keeps one connection for each volume group. */
-    private static final int MAX_CONNECTIONS = 4096;
+    private static final int MAX_CONNECTIONS = 2048;
+
+    static final int MAX_HANDSHAKES = 512;
 
     private final ServerSocket listener;
     private final PeerTls tls;
     private final Function<GroupName, Optional<VolumeGroup>> volumeGroups;
-    private final Semaphore freeConnections = new Semaphore(MAX_CONNECTIONS);
+    private final ConnectionShares<Thread> handshakes = new ConnectionShares<>(MAX_HANDSHAKES);
+    private final ConnectionShares<Thread> sessions = new ConnectionShares<>(MAX_CONNECTIONS);
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("witness-", 0).factory());
 
@@ -69,11 +72,10 @@ public final class WitnessServer implements AutoCloseable {
     private void acceptConnections() {
         try {
             while (!listener.isClosed()) {
-                freeConnections.acquire();
+
                 try {
                     acceptOne();
                 } catch (IOException e) {
-                    freeConnections.release();
                     LOG.debug("event=witness-accept-failed reason=\"{}\"", e.getMessage());
                     Thread.sleep(ACCEPT_BACKOFF);
                 }
@@ -92,15 +94,24 @@ public final class WitnessServer implements AutoCloseable {
         }
     }
 
+    /** An interrupt closes the socket on which a virtual thread blocks, and so displaces it. */
     private void serve(Socket plain) {
+        Thread own = Thread.currentThread();
+        handshakes.add(plain.getInetAddress(), own).ifPresent(Thread::interrupt);
         try (plain) {
             plain.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             PeerTls.Accepted accepted = tls.accept(plain);
-            accepted.socket().setSoTimeout((int) IDLE_TIMEOUT.toMillis());
-            var protocol = new WitnessProtocol(accepted.socket());
-            while (!listener.isClosed()) {
-                WitnessProtocol.Request request = protocol.readRequest();
-                protocol.write(vote(tls.verify(accepted.socket()), request));
+            handshakes.remove(plain.getInetAddress(), own);
+            sessions.add(accepted.peer(), own).ifPresent(Thread::interrupt);
+            try {
+                accepted.socket().setSoTimeout((int) IDLE_TIMEOUT.toMillis());
+                var protocol = new WitnessProtocol(accepted.socket());
+                while (!listener.isClosed()) {
+                    WitnessProtocol.Request request = protocol.readRequest();
+                    protocol.write(vote(tls.verify(accepted.socket()), request));
+                }
+            } finally {
+                sessions.remove(accepted.peer(), own);
             }
         } catch (IOException e) {
             LOG.debug(
@@ -108,7 +119,7 @@ public final class WitnessServer implements AutoCloseable {
                     plain.getRemoteSocketAddress(),
                     e.toString());
         } finally {
-            freeConnections.release();
+            handshakes.remove(plain.getInetAddress(), own);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.portolan.replication.mover;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.ConnectionShares;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
 
@@ -16,15 +17,12 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The server side of the data mover: receives snapshot generations from other members' agents until
@@ -37,9 +35,15 @@ public final class GenerationReceiver implements AutoCloseable {
     /** Further authenticated connections wait for a free slot. */
     static final int MAX_TRANSFERS = 16;
 
-    /** A further connection evicts the oldest handshake, so strangers cannot block the peers. */
+    /** The slots that one member cannot take. */
+    private static final int RESERVED_TRANSFERS = 4;
+
+    /** The authenticated connections that have no slot. */
+    private static final int MAX_WAITING = 256;
+
     static final int MAX_HANDSHAKES = 64;
 
+    private static final Duration SLOT_CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(500);
 
     private final ServerSocket listener;
@@ -47,7 +51,9 @@ public final class GenerationReceiver implements AutoCloseable {
     private final PeerTls tls;
     private final Duration timeout;
     private final Semaphore slots = new Semaphore(MAX_TRANSFERS);
-    private final BlockingQueue<Socket> handshakes = new ArrayBlockingQueue<>(MAX_HANDSHAKES);
+    private final Map<ClusterName, Semaphore> slotsOfPeers = new ConcurrentHashMap<>();
+    private final ConnectionShares<Socket> handshakes = new ConnectionShares<>(MAX_HANDSHAKES);
+    private final ConnectionShares<Socket> waiting = new ConnectionShares<>(MAX_WAITING);
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
 
@@ -82,9 +88,9 @@ public final class GenerationReceiver implements AutoCloseable {
             try {
                 Socket socket = listener.accept();
                 openSockets.add(socket);
-                while (!handshakes.offer(socket)) {
-                    Optional.ofNullable(handshakes.poll()).ifPresent(GenerationReceiver::close);
-                }
+                handshakes
+                        .add(socket.getInetAddress(), socket)
+                        .ifPresent(GenerationReceiver::close);
                 receptions.execute(() -> serve(socket));
             } catch (IOException e) {
                 if (!listener.isClosed()) {
@@ -111,20 +117,18 @@ public final class GenerationReceiver implements AutoCloseable {
             PeerTls.Accepted connection = tls.accept(plain);
             authenticated = true;
             tls.closeOnRevocation(connection.socket(), plain);
-            handshakes.remove(plain);
-            if (!slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(MAX_TRANSFERS + " other transfers are in progress");
-            }
+            handshakes.remove(plain.getInetAddress(), plain);
+            waiting.add(connection.peer(), plain).ifPresent(GenerationReceiver::close);
             try {
                 serve(connection, plain);
             } finally {
-                slots.release();
+                waiting.remove(connection.peer(), plain);
             }
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException e) {
             LOG.atLevel(authenticated ? Level.INFO : Level.DEBUG)
                     .log("event=transfer-ended-early reason=\"{}\"", e.getMessage());
         } finally {
-            handshakes.remove(plain);
+            handshakes.remove(plain.getInetAddress(), plain);
             openSockets.remove(plain);
         }
     }
@@ -135,7 +139,7 @@ public final class GenerationReceiver implements AutoCloseable {
                 var channel =
                         new FrameChannel(new BufferedInputStream(socket.getInputStream()), out)) {
             try {
-                receive(connection.peer(), channel);
+                receive(connection.peer(), channel, plain);
             } catch (TransferRefusedException e) {
                 LOG.info("event=generation-refused reason=\"{}\"", e.getMessage());
                 refuse(channel, e.type(), e, plain);
@@ -159,7 +163,8 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
-    private void receive(ClusterName peer, FrameChannel channel) throws IOException {
+    /** Only a transfer that is admitted takes a slot. */
+    private void receive(ClusterName peer, FrameChannel channel, Socket plain) throws IOException {
         TransferHello hello = TransferHello.parse(channel.expect(FrameType.HELLO).bytes());
         if (!hello.sender().equals(peer)) {
             throw new TransferRefusedException(
@@ -168,6 +173,37 @@ public final class GenerationReceiver implements AutoCloseable {
                             + " but has the certificate of "
                             + peer);
         }
+        if (policy.admit(hello) instanceof ReceiverPolicy.Refused(String reason)) {
+            throw new TransferRefusedException(reason);
+        }
+        Semaphore own =
+                slotsOfPeers.computeIfAbsent(
+                        peer, _ -> new Semaphore(MAX_TRANSFERS - RESERVED_TRANSFERS));
+        acquire(own, plain);
+        try {
+            acquire(slots, plain);
+            try {
+                waiting.remove(peer, plain);
+                store(hello, channel);
+            } finally {
+                slots.release();
+            }
+        } finally {
+            own.release();
+        }
+    }
+
+    /** Gives up after the idle timeout, or once the connection has been displaced. */
+    private void acquire(Semaphore free, Socket plain) throws IOException {
+        long start = System.nanoTime();
+        while (!Uninterruptibles.tryAcquireUninterruptibly(free, SLOT_CHECK_INTERVAL)) {
+            if (plain.isClosed() || System.nanoTime() - start > timeout.toNanos()) {
+                throw new IOException("too many other transfers are in progress");
+            }
+        }
+    }
+
+    private void store(TransferHello hello, FrameChannel channel) throws IOException {
         switch (policy.admit(hello)) {
             case ReceiverPolicy.Refused(String reason) ->
                     throw new TransferRefusedException(reason);

@@ -1,6 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.Divergence;
@@ -99,16 +100,14 @@ final class VolumeGroupSpecs {
 
     /**
      * Returns the spec updates for reachable secondaries: the selected replicas, and any member
-     * with a spec from an older epoch, such as a former primary, with a wrong signature, with
-     * divergences to discard, or with a part in a Restore.
+     * with a spec from an older epoch, such as a former primary, with divergences to discard, or
+     * with a part in a Restore.
      */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
                 .forEach((member, volumeGroup) -> {
                     if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0
-                            || !new GroupReport(member, volumeGroup)
-                                    .isSignedBy(context.view().signer())
                             || !volumeGroup.status().divergences().isEmpty()
                             || !RollbackDecider.specFor(context.view(), group, grant, member)
                                     .equals(volumeGroup.spec().rollback())) {
@@ -176,7 +175,14 @@ final class VolumeGroupSpecs {
                                 : "",
                         isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty(),
                         /* signature= */ "");
-        return spec.withSignature(context.view().signer().sign(member, spec.grant()));
+        FederationKey signer = context.view().signer();
+        boolean isGiven =
+                isPrimary
+                        || selection.replicas().contains(member)
+                        || group.volumeGroupOn(member)
+                                .filter(found -> new GroupReport(member, found).isSignedBy(signer))
+                                .isPresent();
+        return isGiven ? spec.withSignature(signer.sign(member, spec.grant())) : spec;
     }
 
     /** A member that the workload's policy may not use keeps the hooks that it has. */
@@ -234,17 +240,20 @@ final class VolumeGroupSpecs {
                         claim.adapted(
                                 ReplicationPlanner.storageClass(
                                         context.policy(), cluster, claim.storageClass()),
-                                largestSize(claim.claim())))
+                                largestSize(claim.claim(), member)))
                 .toList();
     }
 
     /**
-     * Returns the size to which a claim has grown. The members' specs remember it, so it outlives
-     * the primary that reported it.
+     * Returns the size to which a claim has grown on the primary. Each member's spec remembers it,
+     * so it outlives that primary.
      */
-    private Bytes largestSize(String claim) {
+    private Bytes largestSize(String claim, ClusterName member) {
         long largest = 0;
-        for (VolumeGroup volumeGroup : group.volumeGroups().values()) {
+        for (VolumeGroup volumeGroup :
+                Stream.of(grant.primary(), member)
+                        .flatMap(name -> group.volumeGroupOn(name).stream())
+                        .toList()) {
             largest = Math.max(largest, volumeGroup.status().claimBytes().getOrDefault(claim, 0L));
             for (ClaimStorage earlier : volumeGroup.spec().storage()) {
                 if (earlier.claim().equals(claim)) {

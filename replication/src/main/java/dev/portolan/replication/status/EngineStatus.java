@@ -10,6 +10,7 @@ import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.view.ApplicationView;
 
 import java.util.Comparator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,13 +34,21 @@ public final class EngineStatus {
                 .orElse(policy);
     }
 
-    /** An earlier application of the same name may have left objects, two epochs back or more. */
+    /**
+     * Prefers the primary's object. An earlier application of the same name may have left objects,
+     * two epochs back or more.
+     */
     private static Stream<VolumeGroup> currentVolumeGroups(ApplicationView.GroupView group) {
         return group.grant().stream()
-                .flatMap(grant ->
-                        group.volumeGroups().values().stream()
-                                .filter(each ->
-                                        each.spec().epoch().next().compareTo(grant.epoch()) >= 0));
+                .flatMap(grant -> {
+                    Predicate<VolumeGroup> isCurrent =
+                            each -> each.spec().epoch().next().compareTo(grant.epoch()) >= 0;
+                    return group.volumeGroupOn(grant.primary())
+                            .filter(isCurrent)
+                            .map(Stream::of)
+                            .orElseGet(
+                                    () -> group.volumeGroups().values().stream().filter(isCurrent));
+                });
     }
 
     /**

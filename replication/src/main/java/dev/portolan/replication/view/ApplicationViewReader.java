@@ -24,7 +24,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
@@ -75,9 +74,6 @@ public final class ApplicationViewReader {
      * The most applications that fail over in order. Each of them reads and sorts all the others.
      */
     private static final int MAX_COHORT = 64;
-
-    /** Bounds the log entries with which a group catches up with a member's report. */
-    private static final int MAX_LOST_EPOCHS = 10_000;
 
     private static final PlacePermission WITHOUT_POLICY =
             new PlacePermission(false, Set.of(), "no such policy exists");
@@ -217,8 +213,10 @@ public final class ApplicationViewReader {
         List<RecoveryOperation> operations =
                 unfinished.stream().filter(operation -> !operation.concernsBackups()).toList();
         Set<ClusterName> involved = involvedIn(application, operations);
-        List<GroupView> groups = source.read(layout.claims().keySet(), layout, involved);
-        List<GroupView> surplus = source.read(layout.surplus(), layout, involved);
+        List<GroupView> groups =
+                given(source.read(layout.claims().keySet(), layout, involved), application);
+        List<GroupView> surplus =
+                given(source.read(layout.surplus(), layout, involved), application);
         // The decision to stop the application must not rest on an old verdict.
         boolean mayStopSoon = !operations.isEmpty() && application.status().recovery().isEmpty();
         Optional<Placement> placement =
@@ -265,7 +263,39 @@ public final class ApplicationViewReader {
     }
 
     /**
-     * Returns the members that could take over. The primary has its copy, unless an operation has
+     * Drops the VolumeGroups of members that were never given one. Until an application has its
+     * first primary, all count, because a former federation has signed them with another key.
+     */
+    private List<GroupView> given(List<GroupView> groups, ProtectedApplication application) {
+        if (application.status().primary().isEmpty()) {
+            return groups;
+        }
+        FederationKey key = FederationKey.in(store);
+        return groups.stream()
+                .map(group ->
+                        new GroupView(
+                                group.name(),
+                                group.claims(),
+                                group.grant(),
+                                group.lease(),
+                                group.reachable(),
+                                Maps.filterEntries(
+                                        group.volumeGroups(),
+                                        found ->
+                                                group.grant()
+                                                                .or(group::released)
+                                                                .map(Grant::primary)
+                                                                .equals(Optional.of(found.getKey()))
+                                                        || new GroupReport(
+                                                                        found.getKey(),
+                                                                        found.getValue())
+                                                                .isSignedBy(key)),
+                                group.released()))
+                .toList();
+    }
+
+    /**
+     * * Returns the members that could take over. The primary has its copy, unless an operation has
      * only just promoted it.
      */
     private static List<MemberCluster> successors(
@@ -511,7 +541,7 @@ public final class ApplicationViewReader {
                                         .spec()
                                         .primary()
                                         .equals(Optional.of(grant.primary())));
-        return report.knowsEpochAfter(new Epoch(grant.epoch().value() + MAX_LOST_EPOCHS))
+        return report.knowsEpochAfter(grant.epoch().horizon())
                 || (grant.isRestored()
                         && contradicts
                         && !report.isSignedBy(FederationKey.in(store)));

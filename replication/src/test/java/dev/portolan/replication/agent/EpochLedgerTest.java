@@ -177,6 +177,17 @@ class EpochLedgerTest {
     }
 
     @Test
+    void aWitnessCannotClaimAnEpochThatTheLogCouldNeverReach() {
+        var claim = new WitnessVote.Superseded(new Epoch(1).horizon().next());
+
+        assertThat(
+                        granted(primaryWith("b"), "b", 1, 0)
+                                .withWitnessVote(new ClusterName("b"), new Epoch(1), at(1), claim)
+                                .lease())
+                .isPresent();
+    }
+
+    @Test
     void laterEpochAtAWitnessEndsTheLeaseForGood() {
         WriteFence deposed =
                 granted(primaryWith("b"), "b", 1, 0)

@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests the format of backups with real volumes and stores, and a bucket in memory. */
@@ -68,6 +69,20 @@ class GenerationBackupTest {
         source = new StoreFixture(directory);
         Files.write(source.volume.resolve("table"), StoreFixture.randomBytes(64 * PAGE + 100, 1));
         Files.writeString(source.volume.resolve("passwords"), "hunter2");
+    }
+
+    @Test
+    void restoresFromFoldersThatAMemberHasFlooded() throws IOException {
+        backUp();
+        for (String key : List.copyOf(bucket.objects.keySet())) {
+            String folder = key.substring(0, key.lastIndexOf('/') + 1);
+            if (!bucket.objects.containsKey(folder + "junk-0")) {
+                IntStream.rangeClosed(0, ObjectStore.MAX_LISTED)
+                        .forEach(i -> bucket.objects.put(folder + "junk-" + i, new byte[0]));
+            }
+        }
+
+        assertRestores(0, content());
     }
 
     @Test
@@ -383,7 +398,7 @@ class GenerationBackupTest {
                         "a", StoreFixture.GROUP.toString(), List.of(), Optional.of(orphanedSince));
         return OrphanedBackups.expired(
                 List.of(new VolumeBackup("a", status)),
-                BackupRepository.Indexes.of(bucket.list("index/"), access()::forFolder).backups(),
+                BackupRepository.Indexes.in(bucket, "", access()::forFolder).backups(),
                 Duration.ofDays(1),
                 access().s3(),
                 now);

@@ -238,16 +238,30 @@ class DrillIT {
         assertThat(bed.writes).isEmpty();
     }
 
+    @Test
+    void anOverrideCannotAskForEndlessPods() {
+        override("/spec/replicas", Integer.MAX_VALUE);
+        bed.request("d", KEPT);
+        bed.restored("data", 4, "");
+        bed.restored("data.1", 4, "");
+
+        assertThat(bed.objects("Pod")).hasSizeBetween(2, 256);
+    }
+
     private void enableByOverride(String podField) {
+        override("/spec/template/spec/" + podField, true);
+    }
+
+    private void override(String path, Object value) {
         bed.store.put(
                 new ResourceKey(ResourceType.OVERRIDE_POLICIES, DrillTestbed.SHOP, "o"),
                 json(
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'o'}, 'status': {'author': {'user': 'ann'}},
                          'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}],
-                          'overrides': [{'name': 'r', 'jsonPatch': [{'op': 'add', 'path': '/spec/template/spec/%s', 'value': true}]}]}}
+                          'overrides': [{'name': 'r', 'jsonPatch': [{'op': 'add', 'path': '%s', 'value': %s}]}]}}
                         """
-                                .formatted(podField)));
+                                .formatted(path, value)));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** An {@link ObjectStore} in the heap, with locks, a clock and a limit on writes. */
 public final class InMemoryObjectStore implements ObjectStore {
@@ -34,8 +35,22 @@ public final class InMemoryObjectStore implements ObjectStore {
 
     @Override
     public List<Item> list(String prefix) {
+        return select(prefix, _ -> true);
+    }
+
+    @Override
+    public List<Item> list(String prefix, Predicate<String> wanted) throws IOException {
+        List<Item> items = select(prefix, wanted);
+        if (items.size() > MAX_LISTED) {
+            throw new TooManyObjectsException(prefix);
+        }
+        return items;
+    }
+
+    private List<Item> select(String prefix, Predicate<String> wanted) {
         return objects.entrySet().stream()
-                .filter(object -> object.getKey().startsWith(prefix))
+                .filter(object ->
+                        object.getKey().startsWith(prefix) && wanted.test(object.getKey()))
                 .map(object ->
                         new Item(
                                 object.getKey(),

@@ -3,6 +3,8 @@ package dev.portolan.replication.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.Closer;
+
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.VolumeGroupFixture;
@@ -79,6 +81,27 @@ class WitnessRevocationIT {
                 assertThat(client.ask(GROUP, new Epoch(2)).getClass().getSimpleName())
                         .isEqualTo(vote);
             }
+        }
+    }
+
+    @Test
+    void strangersThatNeverFinishAHandshakeDelayNoVote() throws IOException {
+        var listener = new ServerSocket(0, 4_096, InetAddress.getLoopbackAddress());
+        WitnessClient.Dialer dialer =
+                () -> new Socket(listener.getInetAddress(), listener.getLocalPort());
+        try (var _ = WitnessServer.start(listener, tls(WITNESS), _ -> Optional.empty());
+                var strangers = Closer.create();
+                var client = new WitnessClient(WITNESS, dialer, tls(PRIMARY))) {
+            Socket oldest = strangers.register(dialer.dial());
+            for (int i = 0; i < 2 * WitnessServer.MAX_HANDSHAKES; i++) {
+                strangers.register(dialer.dial());
+            }
+
+            assertThat(client.ask(GROUP, new Epoch(1))).asString().contains("has no VolumeGroup");
+            oldest.setSoTimeout(2_000);
+            assertThat(oldest.getInputStream().readAllBytes())
+                    .as("displaced before its timeout")
+                    .hasSizeLessThan(64);
         }
     }
 

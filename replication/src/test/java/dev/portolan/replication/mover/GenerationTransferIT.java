@@ -39,10 +39,12 @@ import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -334,6 +336,29 @@ class GenerationTransferIT {
             send(fixture.snapshot());
         }
         assertThat(replica.newest()).isPresent();
+    }
+
+    @Test
+    void aMemberThatNeverSaysHelloTakesNoSlot() throws IOException {
+        PeerTls hostile = AUTHORITY.issue(new ClusterName("mallory"), Instant.now()).tls();
+        try (var idle = Closer.create()) {
+            List<Socket> sockets = new ArrayList<>();
+            for (int i = 0; i < GenerationReceiver.MAX_TRANSFERS; i++) {
+                sockets.add(
+                        hostile.connect(
+                                idle.register(
+                                        new Socket(
+                                                listener.getInetAddress(),
+                                                listener.getLocalPort())),
+                                RECEIVER));
+            }
+            Socket first = sockets.getFirst();
+            send(fixture.snapshot());
+            // The idle connections have not timed out to make room.
+            first.setSoTimeout(1);
+            assertThatThrownBy(() -> first.getInputStream().readAllBytes())
+                    .isInstanceOf(SocketTimeoutException.class);
+        }
     }
 
     private void restartWithSlowCommit(Duration timeout, Runnable onCommit) throws IOException {

@@ -14,6 +14,9 @@ import dev.portolan.api.admission.webhook.Webhook;
 import dev.portolan.api.admission.webhook.WebhookDispatcher;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 
@@ -124,8 +127,19 @@ public final class DynamicAdmission {
         return !bindings.current().isEmpty() || !validating.current().isEmpty();
     }
 
-    private static boolean isExempt(AdmissionRequest request) {
-        return isConfiguration(request) || request.caller().equals(UserIdentity.GARBAGE_COLLECTOR);
+    /** An owner reference must not get an object deleted that a policy protects. */
+    private boolean isExempt(AdmissionRequest request) {
+        return isConfiguration(request)
+                || (request.caller().equals(UserIdentity.GARBAGE_COLLECTOR)
+                        && (request.operation() != AdmissionRequest.Operation.DELETE
+                                || !isLive(request.key().namespace())));
+    }
+
+    private boolean isLive(Namespace namespace) {
+        return !namespace.isNone()
+                && context.find(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                        .filter(found -> !ObjectFields.isTerminating(found.content()))
+                        .isPresent();
     }
 
     private static boolean isConfiguration(AdmissionRequest request) {

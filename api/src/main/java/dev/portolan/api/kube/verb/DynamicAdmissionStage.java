@@ -21,6 +21,7 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +102,16 @@ public final class DynamicAdmissionStage {
                                     KindDefaults.served(request.kind(), next).mutableCopy(),
                                     old);
             admission.validate(write(request, next.node(), served, old));
+            // The scheduler deletes a reservation when it expires.
+            old.filter(stored ->
+                            ReservationAnnotation.expiry(stored.content()).isEmpty()
+                                    && ReservationAnnotation.expiry(next).isPresent())
+                    .ifPresent(stored ->
+                            admitDelete(
+                                    request,
+                                    stored,
+                                    new DeleteOptions(
+                                            Optional.empty(), "", "", /* dryRun= */ true)));
         }
     }
 

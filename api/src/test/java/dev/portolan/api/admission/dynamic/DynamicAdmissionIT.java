@@ -27,6 +27,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -180,7 +182,7 @@ final class DynamicAdmissionIT {
     }
 
     @Test
-    void theGarbageCollectorIsNotBlocked() {
+    void theGarbageCollectorIsBlockedUnlessTheNamespaceIsBeingDeleted() {
         mustCreate(admin, DEFAULT.configMap("a"));
         install(DEFAULT.policy("a", DENY));
         installWebhooks("mutating: [{path: deny}]");
@@ -195,10 +197,23 @@ final class DynamicAdmissionIT {
                         new byte[0],
                         UserIdentity.GARBAGE_COLLECTOR);
 
-        var _ =
-                InProcessApi.over(server.store(), Instant.EPOCH, false, TranslationAdmission.NONE)
-                        .handle(request);
+        var api =
+                InProcessApi.over(server.store(), Instant.EPOCH, false, TranslationAdmission.NONE);
+        var _ = api.handle(request);
+        assertThat(admin.get(pathOf(DEFAULT.configMap("a"))).code()).isEqualTo(200);
 
+        StoredObject namespace =
+                server.store()
+                        .getLocal(ResourceKey.of(ResourceType.NAMESPACES, "default"))
+                        .orElseThrow();
+        server.store()
+                .write(
+                        Write.edit(
+                                namespace,
+                                root ->
+                                        root.withObject("/metadata")
+                                                .put("deletionTimestamp", "2026-01-01T00:00:00Z")));
+        var _ = api.handle(request);
         assertThat(admin.get(pathOf(DEFAULT.configMap("a"))).code()).isEqualTo(404);
     }
 

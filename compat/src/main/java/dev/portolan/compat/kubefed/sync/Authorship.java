@@ -102,14 +102,15 @@ final class Authorship {
 
     /**
      * Returns the user who writes a policy that stems from a federated object and its preference:
-     * the author who may use fewer members, so that neither borrows those of the other.
+     * the author who may use fewer members, so that neither borrows those of the other. Between
+     * equals it is the object's, whose overrides the policy carries.
      *
      * @throws ApiException 403 if each may use a member that the other may not
      */
     static UserIdentity ofPolicy(Document object, Document preference, RuleResolver rules) {
         UserIdentity own = placerOf(object);
         UserIdentity other = placerOf(preference);
-        return withFewerMembers(own, other, object.namespace(), rules)
+        return withFewerMembers(other, own, object.namespace(), rules)
                 .orElseThrow(() ->
                         new ApiException(
                                 403,

@@ -371,7 +371,7 @@ public final class PeerTransport implements AutoCloseable {
             }
             PendingHandshakes.drainAndClose(socket);
         } finally {
-            handshakePermits.release(socket);
+            handshakePermits.release(socket, socket.getInetAddress());
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.control.raft.peer;
 
+import dev.portolan.model.net.ConnectionShares;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,10 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** Bounds unauthenticated connections by number, source address and age. Thread-safe. */
@@ -23,7 +21,7 @@ final class PendingHandshakes {
 
     private final int limit;
     private final Executor afterDeadline;
-    private final Map<Closeable, InetAddress> pending = new LinkedHashMap<>();
+    private final ConnectionShares<Closeable> pending;
 
     /**
      * @param limit connections in total; one address may have a quarter of them
@@ -31,6 +29,7 @@ final class PendingHandshakes {
      */
     PendingHandshakes(int limit, Executor afterDeadline) {
         this.limit = limit;
+        pending = new ConnectionShares<>(limit);
         this.afterDeadline = afterDeadline;
     }
 
@@ -40,33 +39,27 @@ final class PendingHandshakes {
      * peers. An admitted socket is closed at the deadline unless it has been released by then.
      */
     synchronized boolean tryAcquire(Closeable socket, InetAddress source) {
-        if (Collections.frequency(pending.values(), source) >= limit / 4) {
+        if (pending.count(source) >= limit / 4) {
             return false;
         }
-        if (pending.size() >= limit) {
-
-            expire(
-                    Collections.max(
-                            pending.keySet(),
-                            Comparator.comparingInt(other ->
-                                    Collections.frequency(pending.values(), pending.get(other)))));
-        }
-        pending.put(socket, source);
-        afterDeadline.execute(() -> expire(socket));
+        pending.add(source, socket).ifPresent(PendingHandshakes::close);
+        afterDeadline.execute(() -> {
+            if (pending.remove(source, socket)) {
+                close(socket);
+            }
+        });
         return true;
     }
 
-    synchronized void release(Closeable socket) {
-        pending.remove(socket);
+    void release(Closeable socket, InetAddress source) {
+        pending.remove(source, socket);
     }
 
-    private synchronized void expire(Closeable socket) {
-        if (pending.remove(socket) != null) {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                LOG.debug("peers=closing", e);
-            }
+    private static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("peers=closing", e);
         }
     }
 

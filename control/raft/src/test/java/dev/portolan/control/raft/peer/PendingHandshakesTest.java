@@ -26,7 +26,7 @@ final class PendingHandshakesTest {
             assertThat(handshakes.tryAcquire(slow, attacker)).isTrue();
             assertThat(handshakes.tryAcquire(second, attacker)).isFalse();
             assertThat(handshakes.tryAcquire(peer, InetAddress.ofLiteral("192.0.2.2"))).isTrue();
-            handshakes.release(peer);
+            handshakes.release(peer, InetAddress.ofLiteral("192.0.2.2"));
 
             deadlines.forEach(Runnable::run);
 
