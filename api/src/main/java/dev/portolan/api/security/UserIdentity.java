@@ -27,6 +27,9 @@ public record UserIdentity(String user, List<String> groups) implements UserInfo
     public static final UserIdentity GARBAGE_COLLECTOR =
             administrator("system:portolan:garbage-collector");
 
+    /** The identity that completes a KubeFed write whose admission the user has passed. */
+    public static final UserIdentity TRANSLATOR = administrator("system:portolan:translator");
+
     public UserIdentity {
         if (user.isBlank()) {
             throw new IllegalArgumentException("the user name must not be blank");

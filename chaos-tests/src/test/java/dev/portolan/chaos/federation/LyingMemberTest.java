@@ -2,6 +2,7 @@ package dev.portolan.chaos.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 
@@ -19,6 +20,7 @@ import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -225,5 +227,61 @@ final class LyingMemberTest {
                                     || slice.content().toJson().contains(ADDRESS));
         }
         return facts;
+    }
+
+    @Test
+    void aForgedCopyDelaysNoStartAndCompletesNoJob(@TempDir Path directory) {
+        var federation = new VirtualFederation(1, directory);
+        federation.play(
+                new Act.Join(LIAR, "aws", List.of(4)),
+                Act.cordon(LIAR),
+                new Act.Apply("web"),
+                new Act.Wait(30));
+        VirtualMember liar = federation.member(LIAR);
+        liar.lies = true;
+        JsonNode stolen =
+                federation
+                        .member("alpha")
+                        .get(Manifests.workload("web"))
+                        .orElseThrow()
+                        .content()
+                        .at("metadata");
+        liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
+        for (Document template :
+                Stream.of("files", "report")
+                        .flatMap(name -> Manifests.of(name).stream())
+                        .filter(object ->
+                                Manifests.WORKLOAD_TYPES.contains(Manifests.keyOf(object).type()))
+                        .toList()) {
+            liar.put(
+                    Manifests.keyOf(template),
+                    forged -> {
+                        forged.set("spec", template.at("spec").deepCopy());
+                        forged.withObject("/metadata")
+                                .set("labels", stolen.get("labels").deepCopy());
+                        forged.withObject("/metadata/annotations")
+                                .put(ManagedMetadata.CONTENT_DIGEST, "forged");
+                        forged.withArray("/status/conditions")
+                                .addObject()
+                                .put("type", "Complete")
+                                .put("status", "True");
+                    });
+        }
+
+        federation.play(
+                new Act.Wait(10),
+                new Act.Apply("files"),
+                new Act.Apply("report"),
+                new Act.Wait(20));
+
+        for (String application : List.of("files", "report")) {
+            assertThat(Manifests.MEMBERS)
+                    .as(application)
+                    .anyMatch(name ->
+                            federation
+                                    .member(name)
+                                    .get(Manifests.workload(application))
+                                    .isPresent());
+        }
     }
 }

@@ -126,7 +126,12 @@ public final class InformerCacheBudget {
             return Admission.MEMBER_FULL;
         }
         usedBytes += growthBytes;
-        fleetUsage.update(namespace, bytesOf(namespace), bytesOf(namespace) + growthBytes);
+        // A member counts for half of a share at most, so that it cannot spend all of the others'.
+        long counted = namespaceShareBytes() / 2;
+        fleetUsage.update(
+                namespace,
+                Math.min(counted, bytesOf(namespace)),
+                Math.min(counted, bytesOf(namespace) + growthBytes));
         bytesByNamespace.merge(namespace, growthBytes, InformerCacheBudget::sumUnlessZero);
         bytesByType.merge(account, growthBytes, InformerCacheBudget::sumUnlessZero);
         return Admission.ACCEPTED;
@@ -163,7 +168,8 @@ public final class InformerCacheBudget {
         FleetCacheUsage.Usage usage = fleetUsage.of(account.namespace());
         long reservedBytes = maxBytes / RESERVED_FRACTION / Math.max(1, usage.members());
         return !account.namespace().isNone()
-                && usage.bytes() + growthBytes > namespaceShareBytes()
+                && Math.max(usage.bytes(), bytesOf(account.namespace())) + growthBytes
+                        > namespaceShareBytes()
                 && bytesByType.getOrDefault(account, 0L) + growthBytes > reservedBytes;
     }
 

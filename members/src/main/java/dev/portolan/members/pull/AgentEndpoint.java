@@ -5,7 +5,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.ConnectionShares;
 import dev.portolan.model.net.HostPort;
 
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.io.IOException;
@@ -40,7 +39,7 @@ public final class AgentEndpoint {
 
     private final AgentRegistry registry;
     private final Supplier<Optional<AgentTunnels>> tunnels;
-    private final ConnectionShares<HttpConnection> registrations =
+    private final ConnectionShares<HttpServerRequest> registrations =
             new ConnectionShares<>(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
@@ -128,7 +127,7 @@ public final class AgentEndpoint {
                     413,
                     "a registration needs a Content-Length of at most " + MAX_BODY_BYTES);
         } else {
-            registrations.add(client, request.connection()).ifPresent(HttpConnection::close);
+            registrations.add(client, request).ifPresent(oldest -> oldest.connection().close());
             var body = request.body();
             Thread.ofVirtual()
                     .name("agent-registration")
@@ -140,7 +139,7 @@ public final class AgentEndpoint {
                         } catch (IOException | InterruptedException e) {
                             reply(request, 408, "the body did not arrive: " + e.getMessage());
                         } finally {
-                            registrations.remove(client, request.connection());
+                            registrations.remove(client, request);
                         }
                     });
         }

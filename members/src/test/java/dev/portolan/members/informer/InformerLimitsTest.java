@@ -115,7 +115,11 @@ class InformerLimitsTest {
         assertThat(fleetUsage.of(Namespace.of("shop")).members()).isEqualTo(20);
         assertThat(budgets).noneMatch(InformerCacheBudget::shouldRelist);
 
-        members.getFirst().close();
+        assertThat(budgets.get(1).usedBytes())
+                .as("beside a member that took all it could")
+                .isGreaterThan(maxBytes / 5);
+
+        members.subList(0, 2).forEach(InformerStore::close);
         assertThat(budgets).allMatch(InformerCacheBudget::shouldRelist);
         members.forEach(InformerStore::close);
         assertThat(fleetUsage.of(noisy)).isEqualTo(FleetCacheUsage.Usage.NONE);

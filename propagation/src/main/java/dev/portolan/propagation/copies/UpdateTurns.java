@@ -130,7 +130,9 @@ final class UpdateTurns {
             DesiredObject desired = snapshot.desired(key).orElseThrow();
             Map<ClusterName, UpdateProgress> progress = new TreeMap<>();
             for (ClusterName name :
-                    Sets.union(leader.views().holdersOf(key), desired.shares().keySet())) {
+                    Sets.union(
+                            leader.views().viewsOf(key, Set.of()).keySet(),
+                            desired.shares().keySet())) {
                 // A write is forgotten after the view shows it, so the view is read second.
                 int granted = unseenAllowance(name, key);
                 MemberView view = leader.views().view(name).includingPreliminary();

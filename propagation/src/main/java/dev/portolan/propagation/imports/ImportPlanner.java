@@ -16,6 +16,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -140,6 +143,13 @@ public final class ImportPlanner {
             PersistentMap<ServiceRef, MergedExport> exported,
             Map<ClusterName, MemberCluster> members,
             Instant now) {
+        private boolean isPlaced(ServiceRef service) {
+            return exported.find(service)
+                    .filter(export ->
+                            export.exporters().stream().anyMatch(MemberService.Spec::placed))
+                    .isPresent();
+        }
+
         public List<ServiceRef> exportedIn(Namespace namespace) {
             return exported.keySet()
                     .range(
@@ -189,12 +199,19 @@ public final class ImportPlanner {
         if (imports.exceedsLimit
                 || !planWithinBudget(input, imports, changed)
                 || imports.exceedsLimit) {
-            clear(imports);
+            clear(imports, _ -> true);
             imports.exceedsLimit = false;
-            if (planWithinBudget(input, imports, input.exportedIn(namespace))) {
-                imports.isFrozen = false;
+            // Any member can add exports, so those that were placed go first.
+            Map<Boolean, List<ServiceRef>> byPlacement =
+                    input.exportedIn(namespace).stream()
+                            .collect(Collectors.partitioningBy(input::isPlaced));
+            if (!planWithinBudget(input, imports, byPlacement.getOrDefault(true, List.of()))) {
+                freeze(namespace, input.importer(), imports, _ -> true);
+            } else if (!planWithinBudget(
+                    input, imports, byPlacement.getOrDefault(false, List.of()))) {
+                freeze(namespace, input.importer(), imports, service -> !input.isPlaced(service));
             } else {
-                freeze(namespace, input.importer(), imports);
+                imports.isFrozen = false;
             }
         }
         if (imports.plans.isEmpty() && !imports.exceedsLimit) {
@@ -240,8 +257,10 @@ public final class ImportPlanner {
         imports.routeBytes += plan.routeBytes() - before.routeBytes();
     }
 
-    private void clear(NamespaceImports imports) {
-        List.copyOf(imports.plans.keySet())
+    private void clear(NamespaceImports imports, Predicate<ServiceRef> affected) {
+        imports.plans.keySet().stream()
+                .filter(affected)
+                .toList()
                 .forEach(service -> replace(imports, service, Plan.NONE));
     }
 
@@ -260,19 +279,24 @@ public final class ImportPlanner {
     }
 
     /**
-     * Replaces a namespace's planned imports with the member's existing ones, so that they are
-     * neither updated nor deleted.
+     * Replaces some of a namespace's planned imports with the member's existing ones, so that they
+     * are neither updated nor deleted.
      */
-    private void freeze(Namespace namespace, Importer importer, NamespaceImports imports) {
+    private void freeze(
+            Namespace namespace,
+            Importer importer,
+            NamespaceImports imports,
+            Predicate<ServiceRef> affected) {
         Table<ServiceRef, ResourceKey, Document> existing = HashBasedTable.create();
         for (ResourceKey key :
                 Stream.of(namespace, Namespace.SYSTEM).flatMap(importer::liveKeysIn).toList()) {
             Document live = Objects.requireNonNull(importer.liveObjects().get(key));
             ImportNames.importedBy(live)
-                    .filter(service -> service.namespace().equals(namespace))
+                    .filter(service ->
+                            service.namespace().equals(namespace) && affected.test(service))
                     .ifPresent(service -> existing.put(service, key, live));
         }
-        clear(imports);
+        clear(imports, affected);
         existing.rowMap().forEach((service, live) -> replace(imports, service, new Plan(live, 0)));
         if (!imports.isFrozen) {
             onFrozen.accept(namespace);

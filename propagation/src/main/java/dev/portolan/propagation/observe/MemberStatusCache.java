@@ -126,12 +126,18 @@ public final class MemberStatusCache {
         return state.holders().get(key);
     }
 
-    /** Returns the part of {@link #all} with the holders of an object and some further members. */
+    /**
+     * Returns the part of {@link #all} with the members that were given an object, and some further
+     * ones.
+     */
     public Map<ClusterName, MemberView> viewsOf(ResourceKey key, Set<ClusterName> further) {
         Map<ClusterName, MemberView> found = new TreeMap<>();
         State current = state;
         for (ClusterName member : Sets.union(current.holders().get(key), further)) {
-            current.views().find(member).ifPresent(view -> found.put(member, view));
+            current.views()
+                    .find(member)
+                    .filter(view -> further.contains(member) || !view.showsUnaccountedCopy(key))
+                    .ifPresent(view -> found.put(member, view));
         }
         return found;
     }
@@ -191,7 +197,10 @@ public final class MemberStatusCache {
     private static Optional<MemberReplicaCounts> replicaCountsIn(MemberView view, ResourceKey key) {
         if (key.type().equals(ResourceType.CRON_JOBS)) {
             return Optional.ofNullable(view.managedObjects().get(key))
-                    .filter(copy -> view.isReady() && CronJobMoveRule.blocksSuccessor(copy))
+                    .filter(copy ->
+                            view.isReady()
+                                    && !view.showsUnaccountedCopy(key)
+                                    && CronJobMoveRule.blocksSuccessor(copy))
                     .map(_ -> new MemberReplicaCounts(0, 0));
         }
         return Optional.ofNullable(view.workloads().get(key))

@@ -15,6 +15,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
+import dev.portolan.propagation.apply.ClaimRetention;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.MemberFacts;
 import dev.portolan.propagation.apply.PodEvidence;
@@ -93,6 +94,12 @@ public record MemberView(
         onCordonedNodes = PersistentSet.copyOf(onCordonedNodes);
         truncatedNamespaces = Set.copyOf(truncatedNamespaces);
         pods = PersistentMap.copyOf(pods);
+    }
+
+    /** Returns true if the member shows a copy that it was not given, which has no report. */
+    public boolean showsUnaccountedCopy(ResourceKey key) {
+        Document copy = managedObjects.get(key);
+        return copy != null && !workloads.containsKey(key) && !ClaimRetention.isStopped(copy);
     }
 
     /** The part of a view that comes from the member's objects. */

@@ -303,7 +303,10 @@ final class MemberViewUpdater {
         // remaining pods delay its start in another member.
         Optional<Document> copy = managedObjects.find(key);
         WorkloadReport report;
-        if (copy.isPresent() && !ClaimRetention.isStopped(copy.get())) {
+        if (copy.isPresent() && !wasGiven(key, copy.get())) {
+            workloads = workloads.without(key);
+            return;
+        } else if (copy.isPresent() && !ClaimRetention.isStopped(copy.get())) {
             report =
                     WorkloadReport.of(
                             key,
@@ -366,6 +369,21 @@ final class MemberViewUpdater {
     }
 
     /** If such a workload is applied again, it is placed where it runs. */
+    /**
+     * Returns false for a copy that the log does not account for, although no state was lost. Its
+     * member may have forged it, so it gets no report, and affects no other member.
+     */
+    private boolean wasGiven(ResourceKey key, Document copy) {
+        DesiredState desired = input.desiredState();
+        return !desired.byKey().containsKey(key)
+                || desired.membersOf(key).contains(member)
+                || desired.control().isStale()
+                || ManagedMetadata.mayBeOfLostState(copy, desired.control())
+                || Removal.find(ManagedMetadata.templateOf(key, copy), desired.templates())
+                        .flatMap(removal -> removal.causeIn(member))
+                        .isPresent();
+    }
+
     private boolean isUnknownToRestoredStore(ResourceKey key, Document copy) {
         DesiredState desired = input.desiredState();
         return !desired.byKey().containsKey(key)

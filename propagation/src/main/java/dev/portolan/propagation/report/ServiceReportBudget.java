@@ -9,19 +9,43 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Limits the size of each namespace's stored MemberServices. Each reports the endpoints of one
- * Service in one member, so the total grows with Services times pods times members. Sizes are
- * estimated without building the JSON, which alone could exhaust the heap. Thread-safe.
+ * Limits the size of each namespace's stored MemberServices, and of those that a member reports
+ * without a placement. Each reports the endpoints of one Service in one member, so the total grows
+ * with Services times pods times members. Sizes are estimated without building the JSON, which
+ * alone could exhaust the heap. Thread-safe.
  */
 final class ServiceReportBudget {
     private static final int BYTES_PER_REPORT = 512;
     private static final int BYTES_PER_ENTRY = 128;
 
+    /** The text that {@link #BYTES_PER_ENTRY} allows for. */
+    private static final int USUAL_TEXT_BYTES = 64;
+
+    private static final int NAMESPACES_PER_MEMBER = 4;
+
     private final long maxBytes;
-    private final Map<ResourceKey, Long> bytesByReport = new HashMap<>();
-    private final Map<Namespace, Long> bytesByNamespace = new HashMap<>();
+    private final Map<ResourceKey, Charge> charges = new HashMap<>();
+
+    /** By namespace, and by member. */
+    private final Map<Object, Long> totals = new HashMap<>();
+
+    /**
+     * @param accounts the keys of the totals that the report counts in
+     */
+    private record Charge(long bytes, List<Object> accounts) {
+        static final Charge NONE = new Charge(0, List.of());
+
+        static Charge of(ResourceKey key, MemberService report) {
+            return new Charge(
+                    estimateBytes(report),
+                    report.spec().placed()
+                            ? List.of(key.namespace())
+                            : List.of(key.namespace(), report.spec().cluster()));
+        }
+    }
 
     ServiceReportBudget(long maxBytesPerNamespace) {
         this.maxBytes = maxBytesPerNamespace;
@@ -29,24 +53,32 @@ final class ServiceReportBudget {
 
     /** Counts a report as it is stored, in place of its earlier version. */
     synchronized void count(ResourceKey key, Optional<MemberService> report) {
-        long bytes = report.map(ServiceReportBudget::estimateBytes).orElse(0L);
-        long total =
-                bytesByNamespace.getOrDefault(key.namespace(), 0L)
-                        - bytesByReport.getOrDefault(key, 0L)
-                        + bytes;
-        bytesByReport.compute(key, (_, _) -> bytes == 0 ? null : bytes);
-        bytesByNamespace.compute(key.namespace(), (_, _) -> total == 0 ? null : total);
+        Charge before = charges.getOrDefault(key, Charge.NONE);
+        Charge after = report.map(found -> Charge.of(key, found)).orElse(Charge.NONE);
+        add(before.accounts(), -before.bytes());
+        add(after.accounts(), after.bytes());
+        charges.compute(key, (_, _) -> report.isEmpty() ? null : after);
+    }
+
+    private void add(List<Object> accounts, long bytes) {
+        accounts.forEach(account ->
+                totals.merge(
+                        account, bytes, (total, more) -> total + more == 0 ? null : total + more));
     }
 
     /**
-     * Counts a change, unless it grows the namespace beyond the limit. Returns whether it may be
-     * written.
+     * Counts a change, unless it grows a total beyond its limit. Returns whether it may be written.
      */
     synchronized boolean tryReplace(ResourceKey key, MemberService report) {
-        long growthBytes = estimateBytes(report) - bytesByReport.getOrDefault(key, 0L);
+        Charge next = Charge.of(key, report);
+        long growthBytes = next.bytes() - charges.getOrDefault(key, Charge.NONE).bytes();
         if (growthBytes > 0
-                && bytesByNamespace.getOrDefault(key.namespace(), 0L) + growthBytes
-                        > limitFor(report)) {
+                && next.accounts().stream()
+                        .anyMatch(account ->
+                                totals.getOrDefault(account, 0L) + growthBytes
+                                        > (account instanceof Namespace
+                                                ? limitFor(report)
+                                                : NAMESPACES_PER_MEMBER * maxBytes))) {
             return false;
         }
         count(key, Optional.of(report));
@@ -61,19 +93,38 @@ final class ServiceReportBudget {
     private static long estimateBytes(MemberService report) {
         MemberService.Spec spec = report.spec();
         return BYTES_PER_REPORT
+                + Stream.of(
+                                spec.clusterIps(),
+                                spec.importIps(),
+                                spec.gatewayAddresses(),
+                                spec.loadBalancerHosts(),
+                                List.of(spec.answer()))
+                        .flatMap(List::stream)
+                        .mapToLong(text -> BYTES_PER_ENTRY / 8 + text.length())
+                        .sum()
                 + estimateBytes(spec.ports())
                 + estimateBytes(spec.targetPorts())
                 + estimateBytes(spec.labels())
                 + estimateBytes(spec.exportedMetadata().labels())
                 + estimateBytes(spec.exportedMetadata().annotations())
                 + spec.endpoints().stream()
-                        .mapToLong(endpoint -> BYTES_PER_ENTRY + estimateBytes(endpoint.ports()))
+                        .mapToLong(endpoint ->
+                                BYTES_PER_ENTRY
+                                        + longText(
+                                                endpoint.address(),
+                                                endpoint.hostname().orElse(""),
+                                                endpoint.nodeName(),
+                                                endpoint.zone())
+                                        + estimateBytes(endpoint.ports()))
                         .sum();
     }
 
     private static long estimateBytes(List<ServicePort> ports) {
         return ports.stream()
-                .mapToLong(port -> BYTES_PER_ENTRY + port.appProtocol().length())
+                .mapToLong(port ->
+                        BYTES_PER_ENTRY
+                                + longText(port.name(), port.protocol())
+                                + port.appProtocol().length())
                 .sum();
     }
 
@@ -82,5 +133,9 @@ final class ServiceReportBudget {
                 .mapToLong(entry ->
                         BYTES_PER_ENTRY + entry.getKey().length() + entry.getValue().length())
                 .sum();
+    }
+
+    private static long longText(String... texts) {
+        return Math.max(0, Stream.of(texts).mapToLong(String::length).sum() - USUAL_TEXT_BYTES);
     }
 }

@@ -18,10 +18,12 @@ import dev.portolan.propagation.observe.TestMemberViews;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Tests the writes that maintain MemberServices, the stored reports of one service in one member.
@@ -113,6 +115,31 @@ class MemberServiceDiffTest {
                                 MemberService.key(WEB.namespace(), "other", FRA),
                                 service("10.0.0.2")))
                 .isFalse();
+    }
+
+    @Test
+    void aMemberCannotFillTheStoreThroughInventedNamespaces() {
+        var budget = new ServiceReportBudget(1 << 20);
+        MemberService large =
+                new MemberService(
+                        WEB.namespace(),
+                        service("10.0.0.1")
+                                .spec()
+                                .withImportIps(Collections.nCopies(30_000, "10.0.0.1")));
+
+        assertThat(
+                        IntStream.range(0, 100)
+                                .filter(i ->
+                                        budget.tryReplace(
+                                                MemberService.key(
+                                                        Namespace.of("n" + i), "web", FRA),
+                                                large)))
+                .hasSizeBetween(1, 6);
+        assertThat(
+                        budget.tryReplace(
+                                WEB,
+                                new MemberService(WEB.namespace(), large.spec().withPlaced(true))))
+                .isTrue();
     }
 
     private static StoredObject stored(Write write) {

@@ -48,7 +48,7 @@ final class ReplicationEffectRunner {
     private final Set<List<?>> writing = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param patience the longest wait for a write to a replica
+     * @param patience the time in one run after which it waits for no write to a replica
      */
     ReplicationEffectRunner(
             ReplicationControllers.Ports ports, ExecutorService requests, Duration patience) {
@@ -60,6 +60,7 @@ final class ReplicationEffectRunner {
     /** Returns false if an effect failed, and the remaining ones were skipped. */
     boolean run(StoredObject application, List<ReplicationEffect> effects, Term term)
             throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
         for (ReplicationEffect effect : effects) {
             boolean succeeded =
                     switch (effect) {
@@ -71,7 +72,7 @@ final class ReplicationEffectRunner {
                             if (apply.spec().primary().equals(Optional.of(apply.member()))) {
                                 applySpec(apply, term);
                             } else {
-                                applyToReplica(apply, term);
+                                applyToReplica(apply, term, deadlineNanos);
                             }
                             yield true;
                         }
@@ -147,7 +148,7 @@ final class ReplicationEffectRunner {
     }
 
     /** A slow write goes on in the background, because the primary may wait for the next vote. */
-    private void applyToReplica(ReplicationEffect.ApplySpec apply, Term term)
+    private void applyToReplica(ReplicationEffect.ApplySpec apply, Term term, long deadlineNanos)
             throws InterruptedException {
         List<?> target = List.of(apply.member(), apply.group());
         if (!writing.add(target)) {
@@ -162,7 +163,7 @@ final class ReplicationEffectRunner {
                                     writing.remove(target);
                                 }
                             })
-                    .get(patience.toNanos(), TimeUnit.NANOSECONDS);
+                    .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             LOG.debug("event=member-slow member={} group={}", apply.member(), apply.group());
         } catch (ExecutionException e) {

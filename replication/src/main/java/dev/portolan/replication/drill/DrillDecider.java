@@ -83,6 +83,9 @@ public final class DrillDecider {
 
     /** A drill runs the tenant's newest code, so it goes only where the workload may. */
     private static Optional<String> barrierTo(ClusterName member, ApplicationView view) {
+        if (view.verdicts().isEmpty() && view.placement().isPresent()) {
+            return Optional.of("no policy selects the workload any more");
+        }
         return Optional.ofNullable(view.verdicts().get(member))
                 .filter(PlacementVerdict::isBarred)
                 .map(verdict -> "the workload may not run in " + member + ": " + verdict.reason());

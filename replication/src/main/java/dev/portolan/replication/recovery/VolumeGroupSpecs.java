@@ -1,7 +1,6 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.Divergence;
@@ -100,14 +99,16 @@ final class VolumeGroupSpecs {
 
     /**
      * Returns the spec updates for reachable secondaries: the selected replicas, and any member
-     * with a spec from an older epoch, such as a former primary, with divergences to discard, or
-     * with a part in a Restore.
+     * with a spec from an older epoch, such as a former primary, with a former federation's
+     * signature, with divergences to discard, or with a part in a Restore.
      */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
                 .forEach((member, volumeGroup) -> {
                     if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0
+                            || !new GroupReport(member, volumeGroup)
+                                    .isSignedBy(context.view().signer())
                             || !volumeGroup.status().divergences().isEmpty()
                             || !RollbackDecider.specFor(context.view(), group, grant, member)
                                     .equals(volumeGroup.spec().rollback())) {
@@ -175,14 +176,7 @@ final class VolumeGroupSpecs {
                                 : "",
                         isPrimary ? BackupTasks.taskFor(context, group) : Optional.empty(),
                         /* signature= */ "");
-        FederationKey signer = context.view().signer();
-        boolean isGiven =
-                isPrimary
-                        || selection.replicas().contains(member)
-                        || group.volumeGroupOn(member)
-                                .filter(found -> new GroupReport(member, found).isSignedBy(signer))
-                                .isPresent();
-        return isGiven ? spec.withSignature(signer.sign(member, spec.grant())) : spec;
+        return spec.withSignature(context.view().signer().sign(member, spec.grant()));
     }
 
     /** A member that the workload's policy may not use keeps the hooks that it has. */
@@ -250,10 +244,13 @@ final class VolumeGroupSpecs {
      */
     private Bytes largestSize(String claim, ClusterName member) {
         long largest = 0;
+        // A primary that starts from a backup has no spec of its own yet.
         for (VolumeGroup volumeGroup :
-                Stream.of(grant.primary(), member)
-                        .flatMap(name -> group.volumeGroupOn(name).stream())
-                        .toList()) {
+                group.volumeGroupOn(grant.primary()).isEmpty()
+                        ? group.volumeGroups().values()
+                        : Stream.of(grant.primary(), member)
+                                .flatMap(name -> group.volumeGroupOn(name).stream())
+                                .toList()) {
             largest = Math.max(largest, volumeGroup.status().claimBytes().getOrDefault(claim, 0L));
             for (ClaimStorage earlier : volumeGroup.spec().storage()) {
                 if (earlier.claim().equals(claim)) {

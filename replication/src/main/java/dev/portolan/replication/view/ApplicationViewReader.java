@@ -271,27 +271,34 @@ public final class ApplicationViewReader {
             return groups;
         }
         FederationKey key = FederationKey.in(store);
-        return groups.stream()
-                .map(group ->
-                        new GroupView(
-                                group.name(),
-                                group.claims(),
-                                group.grant(),
-                                group.lease(),
-                                group.reachable(),
-                                Maps.filterEntries(
-                                        group.volumeGroups(),
-                                        found ->
-                                                group.grant()
-                                                                .or(group::released)
-                                                                .map(Grant::primary)
-                                                                .equals(Optional.of(found.getKey()))
-                                                        || new GroupReport(
-                                                                        found.getKey(),
-                                                                        found.getValue())
-                                                                .isSignedBy(key)),
-                                group.released()))
-                .toList();
+        return groups.stream().map(group -> given(group, key)).toList();
+    }
+
+    private static GroupView given(GroupView group, FederationKey key) {
+        Optional<Grant> grant = group.grant().or(group::released);
+        Map<ClusterName, VolumeGroup> given = new HashMap<>();
+        Set<ClusterName> reachable = new HashSet<>(group.reachable());
+        group.volumeGroups()
+                .forEach((member, object) -> {
+                    var report = new GroupReport(member, object);
+                    if (grant.map(Grant::primary).equals(Optional.of(member))
+                            || report.isSignedBy(key)) {
+                        given.put(member, object);
+                    } else if (grant.map(Grant::epoch)
+                            .filter(report::knowsEpochAfter)
+                            .isPresent()) {
+                        reachable.remove(
+                                member); // Its spec may be the only record of a later writer.
+                    }
+                });
+        return new GroupView(
+                group.name(),
+                group.claims(),
+                group.grant(),
+                group.lease(),
+                reachable,
+                given,
+                group.released());
     }
 
     /**

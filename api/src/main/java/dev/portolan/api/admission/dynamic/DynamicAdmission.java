@@ -15,7 +15,6 @@ import dev.portolan.api.admission.webhook.WebhookDispatcher;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -130,16 +129,23 @@ public final class DynamicAdmission {
     /** An owner reference must not get an object deleted that a policy protects. */
     private boolean isExempt(AdmissionRequest request) {
         return isConfiguration(request)
+                || request.caller().equals(UserIdentity.TRANSLATOR)
                 || (request.caller().equals(UserIdentity.GARBAGE_COLLECTOR)
                         && (request.operation() != AdmissionRequest.Operation.DELETE
-                                || !isLive(request.key().namespace())));
+                                || isBeingDeleted(request.key())));
     }
 
-    private boolean isLive(Namespace namespace) {
-        return !namespace.isNone()
-                && context.find(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
-                        .filter(found -> !ObjectFields.isTerminating(found.content()))
-                        .isPresent();
+    /**
+     * Returns true if the deletion of an object's namespace, or of a cluster-scoped one, was
+     * admitted.
+     */
+    private boolean isBeingDeleted(ResourceKey key) {
+        return context.find(
+                        key.namespace().isNone()
+                                ? key
+                                : ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name()))
+                .map(found -> ObjectFields.isTerminating(found.content()))
+                .orElse(true);
     }
 
     private static boolean isConfiguration(AdmissionRequest request) {

@@ -121,7 +121,9 @@ public final class KubeFedAdmission implements TranslationAdmission {
 
     @Override
     public void admitDelete(UserIdentity caller, ResourceType type, Document object) {
-        if (!KubeFedReconciler.handles(type) || caller.equals(UserIdentity.GARBAGE_COLLECTOR)) {
+        if (!KubeFedReconciler.handles(type)
+                || caller.equals(UserIdentity.GARBAGE_COLLECTOR)
+                || caller.equals(UserIdentity.TRANSLATOR)) {
             return;
         }
         if (type.equals(KubeFedNames.PREFERENCES)) {

@@ -43,7 +43,7 @@ public final class KubeFedReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(KubeFedReconciler.class);
 
     /** The identity that finishes deletions. All other writes are made as the author. */
-    static final UserIdentity IDENTITY = UserIdentity.GARBAGE_COLLECTOR;
+    static final UserIdentity IDENTITY = UserIdentity.TRANSLATOR;
 
     /**
      * The status field that spares a write while nothing has changed. A comparison is not enough,
