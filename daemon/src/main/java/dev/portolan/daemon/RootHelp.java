@@ -45,6 +45,7 @@ final class RootHelp {
               config         Validate a control node's settings
               backup         Create, verify and restore backups
               encryption     Manage the keys that encrypt Secrets at rest
+              authority      Rotate the keys of the certificate authorities
               revoke         Revoke the certificates of a node, an agent or a user
               pause          Stop changes to workloads in all members
               take-over      Keep the members' newer objects after a restore

@@ -106,7 +106,7 @@ public final class CertificateAuthority {
     /**
      * Switches to the keys that a rotation has stored.
      *
-     * @throws CertificateAuthorityException if they are those of another authority, or older
+     * @throws CertificateAuthorityException if they are those of another authority, or outdated
      */
     public synchronized void update(Authority next) {
         if (!Authority.lineageOf(next.signer().leaf())
@@ -115,10 +115,7 @@ public final class CertificateAuthority {
                     "ca.crt is now that of another federation, and is not used: put the earlier"
                             + " files back");
         }
-        if (next.generation() < keys.authority().generation()
-                || (next.signer().key().equals(keys.authority().signer().key())
-                        && next.previous().isPresent()
-                        && keys.authority().previous().isEmpty())) {
+        if (!next.canReplace(keys.authority())) {
             throw new CertificateAuthorityException(
                     "ca.crt would bring a retired key back, and is not used: copy the newest files"
                             + " here");

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -84,6 +85,8 @@ public final class PrivateFiles {
     public static String read(Path file) {
         try {
             return Files.readString(file);
+        } catch (NoSuchFileException e) {
+            throw new CertificateAuthorityException(file + ": cannot be read: no such file", e);
         } catch (IOException e) {
             throw new CertificateAuthorityException(file + ": cannot be read: " + e, e);
         }

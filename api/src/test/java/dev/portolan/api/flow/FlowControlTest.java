@@ -175,10 +175,10 @@ class FlowControlTest {
      */
     @Test
     void boundsOpenRequestsOfEachAnonymousAddress() {
-        for (int i = 0; i < 1024; i++) {
+        for (int i = 0; i < 256; i++) {
             open(UserIdentity.ANONYMOUS).admit();
         }
-        for (int i = 0; i < 1024; i++) {
+        for (int i = 0; i < 256; i++) {
             assertThatThrownBy(open(UserIdentity.ANONYMOUS)::admit)
                     .hasMessageContaining("open requests");
         }

@@ -8,6 +8,7 @@ import dev.portolan.cli.join.ClusterClient;
 import dev.portolan.cli.join.MemberCleanup;
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.members.ManagedMetadata;
+import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
@@ -143,12 +144,13 @@ final class Commands {
                 operator.get(ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()))
                         .orElseThrow()
                         .uid();
+        var anonymous = new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
         try (var cluster =
                 new ClusterClient(
                         member.name,
                         Optional.empty(),
                         clients,
-                        clients.open("https://" + member.name, null))) {
+                        clients.open("https://" + member.name, anonymous))) {
             new MemberCleanup(cluster, uid, federation.trace::add)
                     .releaseObjects(mode == Act.Unjoin.Mode.ORPHAN);
         }

@@ -398,7 +398,7 @@ class ArchitectureTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "control.raft, model.(control.Node(Name|Address)|net.Pem)",
+        "control.raft, model.(control.Node(Name|Address)|net.(Pem|ConnectionShares))",
         "control.store, model|control.raft.disk",
         "control.store.log, model.control",
         "control.engines.leader, model|control.(raft.(peer|wire)|store.log)",

@@ -11,7 +11,7 @@ import java.util.Optional;
  * {@link FailureReporter} can say whether a timeout or a lost connection left a change behind.
  */
 @Command
-final class ChangeTracker {
+public final class ChangeTracker {
     private Optional<String> howToCheck = Optional.empty();
     private boolean hasSeveralRequests;
 
@@ -20,7 +20,7 @@ final class ChangeTracker {
      *
      * @param check continues the sentence "To check, ", without a full stop
      */
-    void begin(String check) {
+    public void begin(String check) {
         howToCheck = Optional.of(check);
     }
 

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -62,6 +63,19 @@ public record Authorities(MemberRegistry registry) {
 
     private NodeCertificates nodes() {
         return NodeCertificates.of(registry.find(NodeCertificates.KEY));
+    }
+
+    /** Returns the nodes that sign with another key. */
+    public List<String> nodesNotUsing(X509Certificate signer) {
+        return nodes().nodes().entrySet().stream()
+                .filter(node ->
+                        !node.getValue()
+                                .trusted()
+                                .getFirst()
+                                .getPublicKey()
+                                .equals(signer.getPublicKey()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the nodes and members that have not switched to the control cluster's signer. */

@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.cli.client.ClientException;
+import dev.portolan.cli.command.ChangeTracker;
 import dev.portolan.cli.command.ControlAccessOptions;
 import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.cli.join.Authorities;
@@ -49,6 +50,8 @@ public final class AuthorityCommand {
                 description = "For control: the directory api.pki, or a copy of it.")
         private Optional<Path> pki = Optional.empty();
 
+        @Mixin private ChangeTracker change;
+
         /** Returns empty for the control cluster's. */
         Optional<MemberAuthority> inStore() {
             Optional<MemberAuthority> kind =
@@ -80,8 +83,9 @@ public final class AuthorityCommand {
             @Option(
                             names = "--force",
                             description =
-                                    "Rotates even if clients that know only the old certificate"
-                                            + " will fail.")
+                                    "For control: does not ask the cluster whether DIR is current,"
+                                            + " and accepts that clients may need the new ca.crt at"
+                                            + " once.")
                     boolean force) {
         Authority next =
                 update(
@@ -101,6 +105,9 @@ public final class AuthorityCommand {
                                             + " kubectl would fail until it has the new ca.crt; to"
                                             + " accept that, add --force");
                             }
+                            if (!force && target.pki.isPresent()) {
+                                requireInUse(target.pki.get(), authority);
+                            }
                             return authority.renewIfDue(Instant.now()).rotate(Instant.now());
                         });
         print(
@@ -110,7 +117,8 @@ public final class AuthorityCommand {
                         ? COPY
                                 + "\n"
                                 + "Hand out the new ca.crt, client certificates and ServiceAccount"
-                                + " tokens, and then run `portolan authority end-overlap control`."
+                                + " tokens, and then run `portolan authority end-overlap control"
+                                + " --pki DIR`."
                         : "The overlap ends by itself, ten minutes after every member has its new"
                                 + " certificate.");
     }
@@ -149,7 +157,9 @@ public final class AuthorityCommand {
         print(
                 target,
                 next,
-                "The old key is no longer trusted." + (target.pki.isPresent() ? " " + COPY : ""));
+                target.pki.isPresent()
+                        ? "A node trusts the old key until it has these files. " + COPY
+                        : "The old key is no longer trusted.");
     }
 
     @Command(
@@ -170,6 +180,21 @@ public final class AuthorityCommand {
         }
     }
 
+    private void requireInUse(Path directory, Authority authority) {
+        try (var control = server.connect()) {
+            List<String> others =
+                    new Authorities(new MemberRegistry(control))
+                            .nodesNotUsing(authority.signer().leaf());
+            if (!others.isEmpty()) {
+                throw new ClientException(
+                        directory
+                                + " does not hold the key that "
+                                + MessageText.list(others)
+                                + " uses; name the current api.pki of this federation");
+            }
+        }
+    }
+
     private List<String> waitingFor(Target target, Authority authority) {
         try (var control = server.connect()) {
             var authorities = new Authorities(new MemberRegistry(control));
@@ -183,6 +208,7 @@ public final class AuthorityCommand {
         Optional<MemberAuthority> kind = target.inStore();
         if (kind.isPresent()) {
             try (var control = server.connect()) {
+                target.change.begin("run `portolan authority status`");
                 return new Authorities(new MemberRegistry(control)).update(kind.get(), change);
             }
         }

@@ -49,6 +49,7 @@ class CommandConventionsTest {
                 .as("commands without `@Mixin ChangeTracker`, which must change no cluster")
                 .isNotEmpty()
                 .isSubsetOf(
+                        "authority status",
                         "backup create",
                         "console",
                         "diff",

@@ -35,23 +35,32 @@ class LaterRevocationsTest {
                         create("other"));
         Backup older = backUp();
         ended.forEach(secret -> store.write(Write.delete(secret.key(), secret.revision())));
-        create("gateway-certificate-stolen");
+        create("gateway-certificate-stolen", "new");
 
         Backup restored =
                 new LaterRevocations(backUp(), new SecretCipher(Optional.empty())).addTo(older);
 
         assertThat(restored.state().list(ResourceType.SECRETS, Namespace.SYSTEM))
-                .map(secret -> secret.key().name())
-                .containsExactly("gateway-certificate-kept", "other");
+                .map(secret -> secret.key().name() + " " + secret.content().text("data", "key"))
+                .containsExactly(
+                        "gateway-certificate-kept old",
+                        "gateway-certificate-stolen new",
+                        "other old");
     }
 
     private StoredObject create(String name) {
+        return create(name, "old");
+    }
+
+    private StoredObject create(String name, String key) {
         return ((WriteOutcome.Written)
                         store.write(
                                 Write.create(
                                         new ResourceKey(
                                                 ResourceType.SECRETS, Namespace.SYSTEM, name),
-                                        Document.empty())))
+                                        Document.empty()
+                                                .edit(root ->
+                                                        root.withObject("/data").put("key", key)))))
                 .singleObject();
     }
 

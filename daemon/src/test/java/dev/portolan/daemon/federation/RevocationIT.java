@@ -22,6 +22,7 @@ import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.fixture.LoopbackPorts;
+import dev.portolan.model.net.Authority;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.resource.Document;
@@ -341,6 +342,22 @@ class RevocationIT {
                         return true;
                     });
             lifecycle.add("writer", Thread.startVirtualThread(writer)::interrupt);
+
+            Path foreign = Files.createDirectory(directory.resolveSibling("foreign"));
+            new AuthorityFiles(foreign).write(Authority.create("other", Instant.now()));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(a.runAsAdmin("authority", "status").output())
+                                    .contains("control"));
+            assertThat(
+                            a.runAsAdmin(
+                                            "authority",
+                                            "rotate",
+                                            "control",
+                                            "--pki",
+                                            foreign.toString())
+                                    .output())
+                    .contains("does not hold the key that");
 
             succeed("authority", "rotate", "control", "--pki", directory);
             copyAuthorityTo(a, 2);

@@ -66,6 +66,7 @@ final class DnsNameOwnershipIT {
         delegate("open.org", "*");
         delegate("a.org", "a");
         delegate("b.teams.a.org", "b");
+        delegate("shop.eu.open.org", "b");
         delegate("local", "a");
         delegate("2.0.192.in-addr.arpa", "a");
         create(
@@ -95,6 +96,8 @@ final class DnsNameOwnershipIT {
                     b | _acme-challenge.www.shared.org TXT x   | belongs to namespace a
                     b | _dmarc.shared.org TXT x                | belongs to namespace a
                     a | _acme-challenge.shared.org TXT x       | yields a certificate
+                    a | _acme-challenge.eu.open.org TXT x      | a delegated zone below eu.open.org
+                    a | *.eu.open.org TXT x                    | a delegated zone below eu.open.org
                     a | open.org MX 1 mail.org                 | can prove control of open.org
                     a | _dmarc.open.org TXT x                  | can prove control of open.org
                     b | *.shared.org A 192.0.2.2               | which namespaces share

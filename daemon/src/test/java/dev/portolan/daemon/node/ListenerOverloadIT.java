@@ -61,9 +61,10 @@ class ListenerOverloadIT {
                 name -> command.add("--set=" + name + ".listen=127.0.0.1:" + portOf(name)));
         Stream.of("listen", "health", "ready", "metrics")
                 .forEach(name -> command.add("--set=dns." + name + "=127.0.0.1:0"));
+        var builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(name -> name.startsWith("PORTOLAN_"));
         Process daemon =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
+                builder.redirectErrorStream(true)
                         .redirectOutput(directory.resolve("log").toFile())
                         .start();
         closer.register(() -> daemon.destroyForcibly().onExit().join());

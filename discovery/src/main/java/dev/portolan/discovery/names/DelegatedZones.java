@@ -80,6 +80,13 @@ final class DelegatedZones {
                             .formatted(name, zone));
         }
         if (isShared
+                && (name.startsWith("_acme-challenge.") || name.startsWith("*."))
+                && zoneAncestors.contains(parentOf(name))) {
+            return Optional.of(
+                    "%s yields a certificate for a delegated zone below %s; use another name"
+                            .formatted(name, parentOf(name)));
+        }
+        if (isShared
                 && branchOf(name).equals(zone)
                 && !apexNamespacesByZone.getOrDefault(zone, Set.of()).contains(namespace)) {
             return Optional.of(

@@ -20,6 +20,7 @@ record ImageField(ObjectNode parent, String name) {
      */
     static List<ImageField> in(JsonNode object) {
         List<ImageField> fields = new ArrayList<>();
+        addOwn(object, fields);
         for (var property : object.properties()) {
             if (!Set.of("metadata", "status").contains(property.getKey())) {
                 collect(property.getValue(), fields);
@@ -43,10 +44,14 @@ record ImageField(ObjectNode parent, String name) {
     }
 
     private static void collect(JsonNode node, List<ImageField> fields) {
+        addOwn(node, fields);
+        node.forEach(child -> collect(child, fields));
+    }
+
+    private static void addOwn(JsonNode node, List<ImageField> fields) {
         CONTAINER_LISTS.forEach(
                 list -> node.path(list).forEach(container -> add(container, "image", fields)));
         node.path("volumes").forEach(volume -> add(volume.path("image"), "reference", fields));
-        node.forEach(child -> collect(child, fields));
     }
 
     private static void add(JsonNode parent, String name, List<ImageField> fields) {

@@ -193,6 +193,23 @@ public record Authority(
         return successor.matches() ? successor.group(2) : digest(authority.getPublicKey());
     }
 
+    /**
+     * Returns true unless this authority is older than another of its lineage, or has a key that
+     * the other has retired or never had, as the rotation of an outdated copy does.
+     */
+    public boolean canReplace(Authority current) {
+        List<PublicKey> known = current.certificates().map(X509Certificate::getPublicKey).toList();
+        return generation() >= current.generation()
+                && certificates()
+                        .filter(own ->
+                                generationOf(own.getSubjectX500Principal()) <= current.generation())
+                        .allMatch(own -> known.contains(own.getPublicKey()));
+    }
+
+    private Stream<X509Certificate> certificates() {
+        return Stream.concat(Stream.of(signer), previous.stream()).map(TlsIdentity::leaf);
+    }
+
     /** Returns the next generation, in overlap with this one. */
     public Authority rotate(Instant now) {
         KeyPair key = newKey();

@@ -35,6 +35,18 @@ class AuthorityTest {
     }
 
     @Test
+    void noOutdatedCopyBringsARetiredKeyBack() {
+        assertThat(overlapping.canReplace(first)).isTrue();
+        assertThat(second.canReplace(overlapping)).isTrue();
+        assertThat(second.rotate(now).canReplace(first)).isTrue();
+
+        assertThat(first.canReplace(overlapping)).isFalse();
+        assertThat(overlapping.canReplace(second)).isFalse();
+        assertThat(first.rotate(now).canReplace(second)).isFalse();
+        assertThat(first.rotate(now).rotate(now).canReplace(second)).isFalse();
+    }
+
+    @Test
     void anOverlapEndsWhenTheOldCertificateExpires() {
         assertThat(overlapping.trusted(first.expiry().minusSeconds(1))).hasSize(2);
         assertThat(overlapping.trusted(first.expiry())).containsExactly(overlapping.signer());

@@ -368,15 +368,13 @@ final class MemberViewUpdater {
                 || input.snapshot().find(rootOwner).filter(adoptable::isAdoptable).isPresent();
     }
 
-    /** If such a workload is applied again, it is placed where it runs. */
     /**
      * Returns false for a copy that the log does not account for, although no state was lost. Its
      * member may have forged it, so it gets no report, and affects no other member.
      */
     private boolean wasGiven(ResourceKey key, Document copy) {
         DesiredState desired = input.desiredState();
-        return !desired.byKey().containsKey(key)
-                || desired.membersOf(key).contains(member)
+        return desired.membersOf(key).contains(member)
                 || desired.control().isStale()
                 || ManagedMetadata.mayBeOfLostState(copy, desired.control())
                 || Removal.find(ManagedMetadata.templateOf(key, copy), desired.templates())
@@ -384,6 +382,7 @@ final class MemberViewUpdater {
                         .isPresent();
     }
 
+    /** If such a workload is applied again, it is placed where it runs. */
     private boolean isUnknownToRestoredStore(ResourceKey key, Document copy) {
         DesiredState desired = input.desiredState();
         return !desired.byKey().containsKey(key)

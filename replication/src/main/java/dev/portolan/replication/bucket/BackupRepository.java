@@ -587,7 +587,9 @@ public final class BackupRepository implements AutoCloseable {
         Map<String, ObjectStore.Item> known = data;
         if (known == null) {
             known =
-                    store.list(dataKey(""), _ -> true).stream()
+                    store
+                            .list(dataKey(""), key -> key.indexOf('/', dataKey("").length()) < 0)
+                            .stream()
                             .collect(
                                     Collectors.toMap(
                                             ObjectStore.Item::name,

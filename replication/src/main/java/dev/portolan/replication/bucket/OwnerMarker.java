@@ -66,7 +66,7 @@ public record OwnerMarker(int format, String federation, String keyCheck) {
                     .check(access, writer);
             // Otherwise a member could replace the marker, and so shut everybody out.
             if (writer.isPresent() && files.lockedUntil().isPresent()) {
-                for (ObjectStore.Item item : store.list(KEY)) {
+                for (ObjectStore.Item item : store.list(KEY, KEY::equals)) {
                     store.extendLock(item, files.lockedUntil().get());
                 }
             }
@@ -91,8 +91,7 @@ public record OwnerMarker(int format, String federation, String keyCheck) {
     }
 
     private static Optional<OwnerMarker> read(ObjectStore store, Path file) throws IOException {
-        Optional<ObjectStore.Item> item =
-                store.list(KEY).stream().filter(found -> found.key().equals(KEY)).findFirst();
+        Optional<ObjectStore.Item> item = store.list(KEY, KEY::equals).stream().findFirst();
         if (item.isEmpty()) {
             return Optional.empty();
         }

@@ -26,6 +26,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetention;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRetentionResponse;
@@ -138,11 +139,14 @@ public final class S3ObjectStore implements ObjectStore {
         return List.copyOf(first.values());
     }
 
+    /** Keys travel URL-encoded, because one with a control character would make the XML invalid. */
     private Stream<Item> versions(String prefix) {
         if (hasVersions.get()) {
             return client
-                    .listObjectVersionsPaginator(
-                            request -> request.bucket(s3.bucket()).prefix(prefix))
+                    .listObjectVersionsPaginator(request ->
+                            request.bucket(s3.bucket())
+                                    .prefix(prefix)
+                                    .encodingType(EncodingType.URL))
                     .versions()
                     .stream()
                     .map(found ->
@@ -153,7 +157,8 @@ public final class S3ObjectStore implements ObjectStore {
                                     found.lastModified()));
         }
         return client
-                .listObjectsV2Paginator(request -> request.bucket(s3.bucket()).prefix(prefix))
+                .listObjectsV2Paginator(request ->
+                        request.bucket(s3.bucket()).prefix(prefix).encodingType(EncodingType.URL))
                 .contents()
                 .stream()
                 .map(found ->
@@ -178,6 +183,7 @@ public final class S3ObjectStore implements ObjectStore {
                                         client.listObjectVersions(request ->
                                                 request.bucket(s3.bucket())
                                                         .prefix(root)
+                                                        .encodingType(EncodingType.URL)
                                                         .maxKeys(1)))
                         .isPresent();
             }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides when a drill starts and ends, from the control cluster's view alone, so that it also ends
@@ -142,17 +143,15 @@ public final class DrillDecider {
 
     private static Status chooseTarget(RecoveryOperation drill, ApplicationView view, Instant now) {
         RecoveryOperation.Type type = drill.spec().type();
+        ProtectedApplication application = view.application();
+        Predicate<ClusterName> isAllowed =
+                member -> view.isReady(member) && barrierTo(member, view).isEmpty();
+        // A barred member is the last choice, so that the failure names what bars it.
         Optional<ClusterName> target =
                 drill.spec()
                         .target()
-                        .or(() ->
-                                view.application()
-                                        .defaultTarget(
-                                                type,
-                                                member ->
-                                                        view.isReady(member)
-                                                                && barrierTo(member, view)
-                                                                        .isEmpty()));
+                        .or(() -> application.defaultTarget(type, isAllowed))
+                        .or(() -> application.defaultTarget(type, view::isReady));
         if (target.isEmpty()) {
             return Status.PENDING.failed(
                     "NoTarget", ProtectedApplication.noDefaultTarget(type), now);

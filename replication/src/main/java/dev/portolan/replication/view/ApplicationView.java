@@ -222,14 +222,20 @@ public record ApplicationView(
     }
 
     /**
-     * Returns the VolumeGroups whose agents have accepted the role Primary in the current epoch.
+     * Returns the VolumeGroups whose agents have accepted the role Primary in the current epoch. A
+     * spec that its member has changed to name another primary does not count.
      */
     public List<VolumeGroup> promotedVolumeGroups() {
         return groups.stream()
-                .flatMap(group ->
-                        group.grant().flatMap(grant -> group.confirmedOn(grant.primary())).stream())
-                .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
+                .flatMap(group -> group.grant().flatMap(grant -> promoted(group, grant)).stream())
                 .toList();
+    }
+
+    private static Optional<VolumeGroup> promoted(GroupView group, Grant grant) {
+        return group.confirmedOn(grant.primary())
+                .filter(found ->
+                        found.spec().role() == VolumeGroup.Role.Primary
+                                && found.spec().primary().equals(Optional.of(grant.primary())));
     }
 
     /** Describes the excess if a StatefulSet has pods that get no volume group. */

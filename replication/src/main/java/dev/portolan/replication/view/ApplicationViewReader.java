@@ -287,8 +287,8 @@ public final class ApplicationViewReader {
                     } else if (grant.map(Grant::epoch)
                             .filter(report::knowsEpochAfter)
                             .isPresent()) {
-                        reachable.remove(
-                                member); // Its spec may be the only record of a later writer.
+                        // Its spec may be the only record of a later writer.
+                        reachable.remove(member);
                     }
                 });
         return new GroupView(

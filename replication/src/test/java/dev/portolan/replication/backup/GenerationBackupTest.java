@@ -86,6 +86,16 @@ class GenerationBackupTest {
     }
 
     @Test
+    void aNamesakeInASubfolderHidesNoObject() throws IOException {
+        backUp();
+        for (String key : List.copyOf(bucket.objects.keySet())) {
+            bucket.objects.put(key.replaceFirst("[^/]+$", "!/$0"), new byte[100]);
+        }
+
+        assertRestores(0, content());
+    }
+
+    @Test
     void sendsOnlyChangedPagesAndNothingInClear() throws IOException {
         backUp();
         long first = bucket.bytes();
@@ -425,6 +435,8 @@ class GenerationBackupTest {
         Path scratch = directory.resolve("marker");
         OwnerMarker.check(bucket, access(), first, scratch, bucket.now);
         backUp();
+        IntStream.rangeClosed(0, ObjectStore.MAX_LISTED)
+                .forEach(i -> bucket.objects.put("owner.json" + i, new byte[0]));
 
         OwnerMarker.check(bucket, access(), Optional.empty(), scratch, bucket.now);
         assertThatThrownBy(() ->

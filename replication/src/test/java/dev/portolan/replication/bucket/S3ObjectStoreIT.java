@@ -67,6 +67,31 @@ class S3ObjectStoreIT {
 
     @Test
     @Tag("slow")
+    void listsKeysThatXmlCannotHold() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "any");
+        List<String> keys = List.of("odd/\3", "odd/a b", "odd/a%2Fb", "odd/a+b");
+        try (var server = new SeaweedFs(directory.resolve("server"))) {
+            var lock = new S3Bucket.ObjectLock(S3Bucket.LockMode.Governance, "1h");
+            for (BucketAccess access :
+                    List.of(
+                            server.createBucket("plain", Optional.empty()),
+                            server.createBucket("locked", Optional.of(lock)))) {
+                try (var store = new S3ObjectStore(access, TIMEOUT)) {
+                    for (String key : keys) {
+                        store.put(key, file, Optional.empty());
+                    }
+
+                    assertThat(store.list("odd/"))
+                            .extracting(ObjectStore.Item::key)
+                            .hasSameSizeAs(keys)
+                            .containsAll(keys.subList(1, 4));
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aLockedObjectCannotBeDeletedOrHidden() throws IOException {
         try (var server = new SeaweedFs(directory.resolve("server"))) {
             BucketAccess access =

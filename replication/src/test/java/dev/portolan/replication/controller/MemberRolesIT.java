@@ -75,6 +75,32 @@ class MemberRolesIT {
         }
     }
 
+    @Test
+    void theRenewalOfALeaseSendsNoForgedSpecToAnotherMember() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            awaitSnapshots(federation, 1);
+            federation.remove(ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight"));
+            TestbedProbes.awaitStatus(federation, status -> status.hasReason("NoPolicy"));
+            Set<Long> intervals = ConcurrentHashMap.newKeySet();
+            federation.member("lon").beforeApply(spec -> intervals.add(spec.intervalSeconds()));
+
+            // A renewal that is under way may overwrite a forgery, so it is repeated.
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> {
+                        federation
+                                .member("fra")
+                                .forgeSpecs(spec ->
+                                        spec.put("primary", "lon")
+                                                .put("intervalSeconds", 666)
+                                                .put("renewed", 0));
+                        return true;
+                    });
+
+            assertThat(intervals).doesNotContain(666L);
+        }
+    }
+
     private static void awaitSnapshots(ReplicationTestbed federation, int count) {
         long first = federation.status().replicas().getFirst().generation().value();
         TestbedProbes.awaitStatus(

@@ -1,5 +1,6 @@
 package dev.portolan.replication.fake;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 
 import dev.portolan.controller.Listeners;
@@ -161,6 +162,12 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     public void delete(String name) {
         secrets.remove(name);
         announce(objects.remove(name));
+    }
+
+    /** Edits each group's spec, as the member's administrator can. */
+    public synchronized void forgeSpecs(Consumer<ObjectNode> edit) {
+        objects.replaceAll((_, old) -> old.edit(root -> edit.accept(root.withObject("/spec"))));
+        objects.values().forEach(this::announce);
     }
 
     /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */

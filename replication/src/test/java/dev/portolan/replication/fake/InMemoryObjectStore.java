@@ -34,11 +34,6 @@ public final class InMemoryObjectStore implements ObjectStore {
     private final Map<String, Instant> modified = new ConcurrentHashMap<>();
 
     @Override
-    public List<Item> list(String prefix) {
-        return select(prefix, _ -> true);
-    }
-
-    @Override
     public List<Item> list(String prefix, Predicate<String> wanted) throws IOException {
         List<Item> items = select(prefix, wanted);
         if (items.size() > MAX_LISTED) {
