@@ -71,9 +71,9 @@ import javax.net.ssl.SSLSocket;
 class HaproxyApplierIT {
 
     private static final String REFUSED = "refused";
-    private static final Authority AUTHORITY = Authority.create("test", Instant.now());
 
     @TempDir private Path root;
+    private final Authority first = Authority.create("test", Instant.now());
     private final String host;
     private final List<Member> started = new ArrayList<>();
     private final List<GatewayPeers.Peer> peers = new ArrayList<>();
@@ -241,7 +241,7 @@ class HaproxyApplierIT {
     @Test
     void membersChangeTheirAuthorityInAnyOrderAndThenRefuseTheOldOne() throws Exception {
         TlsIdentity leaked = alpha.identity;
-        Authority next = AUTHORITY.rotate(Instant.now());
+        Authority next = first.rotate(Instant.now());
         alpha.route(new Target(beta.name, 0, 1, List.of(), List.of()));
         for (Member member : List.of(beta, alpha)) {
             member.authority = next;
@@ -272,7 +272,7 @@ class HaproxyApplierIT {
         SSLContext tls = SSLContext.getInstance("TLSv1.3");
         tls.init(
                 caller.map(identity -> identity.keyManagers().getKeyManagers()).orElse(null),
-                Pem.trustManagers("test", AUTHORITY.certificatesPem()).getTrustManagers(),
+                Pem.trustManagers("test", first.certificatesPem()).getTrustManagers(),
                 null);
         try (var socket =
                 (SSLSocket) tls.getSocketFactory().createSocket(host, beta.sockets.inbound())) {
@@ -311,8 +311,8 @@ class HaproxyApplierIT {
         private final ServerSocket service = new ServerSocket(0, 0, InetAddress.ofLiteral(host));
         private final HaproxyApplier applier;
         private Optional<Process> process = Optional.empty();
-        private Authority authority = AUTHORITY;
-        private TlsIdentity identity = AUTHORITY.signer();
+        private Authority authority = first;
+        private TlsIdentity identity = first.signer();
         private List<Target> targets = List.of();
         private List<String> admitted = List.of();
         private boolean nearest;
