@@ -192,7 +192,10 @@ final class LabReplay implements AutoCloseable {
             case Act.DeleteStrays(String member, boolean byName) ->
                     operator.deleteStrays(new ClusterName(member), byName);
             case Act.BackUp() -> {
-                Thread.sleep(LEASE_RENEWAL);
+                Thread.sleep(
+                        control.list(ResourceType.REMOVALS).isEmpty()
+                                ? LEASE_RENEWAL
+                                : PacedHistory.REMOVAL_WAIT);
                 backups.addFirst(directory.resolve("backup-" + backups.size()).toString());
                 lab("backup", backups.getFirst());
             }

@@ -1,5 +1,6 @@
 package dev.portolan.chaos.federation;
 
+import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -30,6 +31,12 @@ final class PacedHistory {
     /** The wait after a member has become unusable. It outlasts the replacement of its replicas. */
     private static final Duration UNUSABLE_WAIT =
             ReplicationOptions.DEFAULTS.replaceAfter().plusSeconds(20);
+
+    /**
+     * The time for which a Removal outlives its copies. A backup waits for it, or else a race would
+     * decide whether a restore still has the cause.
+     */
+    static final Duration REMOVAL_WAIT = MembersOptions.DEFAULTS.resyncInterval().multipliedBy(2);
 
     private static final int POLL_SECONDS = 5;
 
@@ -199,6 +206,10 @@ final class PacedHistory {
     }
 
     private void play(Act act) {
+        if (act instanceof Act.BackUp
+                && !federation.leader().list(ResourceType.REMOVALS, Namespace.NONE).isEmpty()) {
+            federation.play(new Act.Wait((int) REMOVAL_WAIT.toSeconds()));
+        }
         requests.clear();
         federation.play(act);
         boolean startsTimers =

@@ -208,8 +208,14 @@ public final class AuthorityCommand {
         Optional<MemberAuthority> kind = target.inStore();
         if (kind.isPresent()) {
             try (var control = server.connect()) {
-                target.change.begin("run `portolan authority status`");
-                return new Authorities(new MemberRegistry(control)).update(kind.get(), change);
+                return new Authorities(new MemberRegistry(control))
+                        .update(
+                                kind.get(),
+                                authority -> {
+                                    Authority next = change.apply(authority);
+                                    target.change.begin("run `portolan authority status`");
+                                    return next;
+                                });
             }
         }
         var files = new AuthorityFiles(target.pki.orElseThrow());

@@ -95,6 +95,9 @@ class BrokenConnectionsIT {
             revoke certificate    | DIR/server.crt                   | WRITES
             revoke agent          | a                                | WRITES_LATER
             revoke list           |                                  | READS
+            authority status      |                                  | READS
+            authority rotate      | volumes                          | WRITES_LATER
+            authority end-overlap | volumes                          | WRITES_LATER
             nodes transfer        |                                  | WRITES
             place                 | -f DIR/manifest                  | WRITES
             rebalance             |                                  | WRITES

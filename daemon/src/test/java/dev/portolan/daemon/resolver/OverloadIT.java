@@ -73,6 +73,7 @@ class OverloadIT {
     private DatagramSocket upstream;
     private Process resolver;
     private int probes;
+    private String compilerOption = SmallHeapIT.QUICK_COMPILER;
     private Duration cpuTime = Duration.ZERO;
 
     @BeforeEach
@@ -142,6 +143,14 @@ class OverloadIT {
                 "GET " + path + " HTTP/1.1\r\n" + "a:b\r\n".repeat(1_300) + end.translateEscapes();
 
         flood(http, 1_000, request.repeat(requests).getBytes(US_ASCII));
+    }
+
+    @Test
+    void httpRequestsThatArriveFasterThanASlowResolverClosesThem() throws Exception {
+        compilerOption = "-Xint";
+        start("dns", "");
+
+        flood(http, 2_500, ("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1_300)).getBytes(US_ASCII));
     }
 
     @Test
@@ -218,7 +227,9 @@ class OverloadIT {
                 Pattern.compile("- (-Xmx\\w+)")
                         .matcher(Files.readString(Path.of("../deploy/cluster-dns/patch.yaml")));
         assertThat(heap.find()).isTrue();
-        resolver = SmallHeapIT.start(heap.group(1), corefile, directory.resolve("log"));
+        resolver =
+                SmallHeapIT.start(
+                        heap.group(1), compilerOption, corefile, directory.resolve("log"));
         closer.register(() -> resolver.destroyForcibly().onExit().join());
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() ->

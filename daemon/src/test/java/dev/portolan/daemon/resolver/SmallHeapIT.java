@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 @Timeout(180)
 @Tag("slow")
 class SmallHeapIT {
+    static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
     @TempDir private Path directory;
 
     /** Without the cache plugin, the listener's own cache keeps the responses. */
@@ -31,7 +33,8 @@ class SmallHeapIT {
     void answersEveryName(String plugin, int records, int names) throws Exception {
         int port = LocalPorts.findFree(1).getFirst();
         Path log = directory.resolve("log");
-        Process resolver = start("-Xmx24m", writeCorefile(port, plugin, records), log);
+        Process resolver =
+                start("-Xmx24m", QUICK_COMPILER, writeCorefile(port, plugin, records), log);
         try {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
@@ -58,12 +61,13 @@ class SmallHeapIT {
                                 port, plugin, Files.writeString(directory.resolve("zone"), zone)));
     }
 
-    static Process start(String heapOption, Path corefile, Path log) throws IOException {
+    static Process start(String heapOption, String compilerOption, Path corefile, Path log)
+            throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@../deploy/jvm/dns.options",
                         heapOption,
-                        "-XX:TieredStopAtLevel=1",
+                        compilerOption,
                         // The indexes of the jars on the tests' class path would fill a third of
                         // this heap.
                         "-jar",

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
+import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.transport.Transport;
 
@@ -57,13 +58,27 @@ final class MeteredTransport extends NioTransport implements Transport {
     }
 
     private final class Meter extends ChannelInboundHandlerAdapter {
+        /** A busy event loop reads many connections before it runs the tasks that close them. */
+        private volatile boolean isShed;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            if (isShed) {
+                ReferenceCountUtil.release(bytes);
+            } else {
+                context.fireChannelRead(bytes);
+            }
+        }
+
         @Override
         public void channelActive(ChannelHandlerContext context) {
             Channel channel = context.channel();
             Runnable close =
-                    () ->
-                            channel.eventLoop()
-                                    .execute(() -> channel.unsafe().close(channel.voidPromise()));
+                    () -> {
+                        isShed = true;
+                        channel.eventLoop()
+                                .execute(() -> channel.unsafe().close(channel.voidPromise()));
+                    };
             memory.tryOpen(
                             ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                             CONNECTION_BYTES,

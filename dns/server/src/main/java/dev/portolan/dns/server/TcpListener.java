@@ -34,6 +34,9 @@ final class TcpListener implements DnsListener {
     private static final int BACKLOG = 1024;
     private static final int MAX_LOOPS = 8;
 
+    /** Linux would grow it to 4 MiB, and a client that reads nothing would have that encoded. */
+    private static final int SEND_BUFFER_BYTES = 128 << 10;
+
     private final ServerSocketChannel server;
     private final InetSocketAddress address;
     private final List<TcpEventLoop> loops;
@@ -164,6 +167,7 @@ final class TcpListener implements DnsListener {
                 return;
             }
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            client.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
             TcpConnection.serve(
                     client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
         } catch (IOException e) {
