@@ -146,11 +146,28 @@ class OverloadIT {
     }
 
     @Test
-    void httpRequestsThatArriveFasterThanASlowResolverClosesThem() throws Exception {
+    void httpRequestsThatPileUpBeforeASlowResolver() throws Exception {
         compilerOption = "-Xint";
         start("dns", "");
+        byte[] request = ("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1_300)).getBytes(US_ASCII);
 
-        flood(http, 2_500, ("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1_300)).getBytes(US_ASCII));
+        signal("-STOP");
+        for (int i = 0; i < 3_000; i++) {
+            SocketChannel channel = closer.register(SocketChannel.open());
+            channel.bind(new InetSocketAddress("127.0.0.2", 0)).connect(http);
+            channel.write(ByteBuffer.wrap(request));
+        }
+        signal("-CONT");
+
+        assertSurvives();
+    }
+
+    private void signal(String name) throws Exception {
+        assertThat(
+                        new ProcessBuilder("kill", name, Long.toString(resolver.pid()))
+                                .start()
+                                .waitFor())
+                .isZero();
     }
 
     @Test
