@@ -53,7 +53,7 @@ class ListenerOverloadIT {
                                 "@../deploy/jvm/daemon.options",
                                 "-Xmx1228m",
                                 "-jar",
-                                System.getProperty("portolan.jar", "target/portolan.jar"),
+                                "target/portolan.jar",
                                 "daemon",
                                 "--set=node.dataDir=" + directory,
                                 "--set=control.raft=127.0.0.1:" + ports.getLast()));

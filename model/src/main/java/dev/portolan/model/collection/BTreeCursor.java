@@ -35,7 +35,8 @@ final class BTreeCursor<K extends Comparable<? super K>, V> {
             other.skipNode();
             return true;
         }
-        return (branchSize() >= other.branchSize() ? this : other).tryOpenBranch();
+        // Two calls, so that no variable merges the cursors: JDK 25's C2 has turned one into null.
+        return branchSize() >= other.branchSize() ? tryOpenBranch() : other.tryOpenBranch();
     }
 
     private int branchSize() {

@@ -24,6 +24,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.RouteReference;
+import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.propagation.ExportSettings;
 import dev.portolan.propagation.apply.ClaimRetention;
@@ -374,7 +375,9 @@ final class MemberViewUpdater {
      */
     private boolean wasGiven(ResourceKey key, Document copy) {
         DesiredState desired = input.desiredState();
-        return desired.membersOf(key).contains(member)
+        // A Job's result is final, so a forged one must not lie in wait for its template.
+        return (!desired.byKey().containsKey(key) && !JobOutcome.appliesTo(key.type()))
+                || desired.membersOf(key).contains(member)
                 || desired.control().isStale()
                 || ManagedMetadata.mayBeOfLostState(copy, desired.control())
                 || Removal.find(ManagedMetadata.templateOf(key, copy), desired.templates())
