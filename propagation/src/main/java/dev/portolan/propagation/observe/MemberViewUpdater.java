@@ -299,6 +299,10 @@ final class MemberViewUpdater {
                                         pod.traits().binding() == PodGroup.Binding.CORDONED
                                                 && !pod.isTerminating()));
 
+        updateReport(key, owned, isPlaced);
+    }
+
+    private void updateReport(ResourceKey key, List<PodGroup> owned, boolean isPlaced) {
         List<PodGroup> running = owned.stream().filter(PodGroup::isScheduled).toList();
         // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
         // remaining pods delay its start in another member.

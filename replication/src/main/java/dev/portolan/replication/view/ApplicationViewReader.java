@@ -204,12 +204,7 @@ public final class ApplicationViewReader {
                         claim -> claim(application.namespace(), claim),
                         group -> isProtected(application, group));
 
-        List<RecoveryOperation> unfinished =
-                unfinishedOperations(application.namespace()).stream()
-                        .filter(operation ->
-                                operation.spec().application().equals(application.name()))
-                        .filter(operation -> !operation.isDrill())
-                        .toList();
+        List<RecoveryOperation> unfinished = unfinishedExceptDrills(application);
         List<RecoveryOperation> operations =
                 unfinished.stream().filter(operation -> !operation.concernsBackups()).toList();
         Set<ClusterName> involved = involvedIn(application, operations);
@@ -260,6 +255,13 @@ public final class ApplicationViewReader {
                         FederationKey.in(store),
                         ControlState.in(store));
         return new Result(view, surplus);
+    }
+
+    private List<RecoveryOperation> unfinishedExceptDrills(ProtectedApplication application) {
+        return unfinishedOperations(application.namespace()).stream()
+                .filter(operation -> operation.spec().application().equals(application.name()))
+                .filter(operation -> !operation.isDrill())
+                .toList();
     }
 
     /**
