@@ -298,7 +298,7 @@ class RevocationIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void theAuthorityRotatesNodeByNodeWithoutAFailedCall() throws Exception {
+    void theAuthorityRotatesNodeByNodeWithoutAFailedCall(@TempDir Path foreign) throws Exception {
         IssuedCertificate old = authority.issueClient(UserIdentity.administrator("fay"));
         SSLContext resumable = tls(old);
         var first = new AuthorityFiles(directory).read();
@@ -343,7 +343,6 @@ class RevocationIT {
                     });
             lifecycle.add("writer", Thread.startVirtualThread(writer)::interrupt);
 
-            Path foreign = Files.createDirectory(directory.resolveSibling("foreign"));
             new AuthorityFiles(foreign).write(Authority.create("other", Instant.now()));
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
