@@ -1,5 +1,6 @@
 package dev.portolan.api;
 
+import dev.portolan.api.body.ProtobufBody;
 import dev.portolan.model.resource.Document;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -10,6 +11,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -56,11 +59,16 @@ public record ApiTarget(String url, String token) {
                         .timeout(TIMEOUT)
                         .header("Authorization", "Bearer " + token)
                         .header("User-Agent", "differential")
-                        .method(method, HttpRequest.BodyPublishers.ofString(body));
+                        .method(
+                                method,
+                                HttpRequest.BodyPublishers.ofString(
+                                        body, charsetOf(headers.get("Content-Type"))));
         headers.forEach(request::setHeader);
         try {
             HttpResponse<String> response =
-                    HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                    HTTP.send(
+                            request.build(),
+                            HttpResponse.BodyHandlers.ofString(charsetOf(headers.get("Accept"))));
             return new Response(
                     response.statusCode(),
                     response.headers().allValues("Warning").stream()
@@ -73,6 +81,13 @@ public record ApiTarget(String url, String token) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Protobuf travels as text with one character for each byte. */
+    private static Charset charsetOf(String mediaType) {
+        return ProtobufBody.MEDIA_TYPE.equals(mediaType)
+                ? StandardCharsets.ISO_8859_1
+                : StandardCharsets.UTF_8;
     }
 
     private static String unquote(String warning) {

@@ -26,6 +26,7 @@ import dev.portolan.cli.command.RolloutCommand;
 import dev.portolan.cli.command.StatusCommand;
 import dev.portolan.cli.command.StraysCommand;
 import dev.portolan.cli.command.TakeOverCommand;
+import dev.portolan.cli.command.TakeSchemasCommand;
 import dev.portolan.cli.command.UnjoinCommand;
 import dev.portolan.cli.command.WhatIfCommand;
 import dev.portolan.daemon.command.AgentCommand;
@@ -95,6 +96,7 @@ public final class Portolan {
                     RebalanceCommand.class,
                     ApproveCommand.class,
                     DrainCommand.class,
+                    TakeSchemasCommand.class,
                     RolloutCommand.class,
                     DrCommand.class,
                     NodesCommand.class,

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.DefaultServiceAccount;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.List;
 import java.util.Optional;
@@ -252,6 +253,7 @@ public final class ManagedMetadata {
         List.of(
                         CONTENT_DIGEST,
                         REVISION,
+                        RolloutHistory.REVISION,
                         TEMPLATE_UID,
                         SHARE,
                         TERM,

@@ -15,6 +15,7 @@ import dev.portolan.model.control.RevocationList;
 import dev.portolan.model.policy.HelmMetadata;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -452,12 +453,19 @@ public final class WriteAuthorizer {
      * OwnerReferencesPermissionEnforcement.
      */
     private void checkOwners(ObjectWrite write) {
-        if (write.oldObject().isPresent() && write.changes("metadata", "ownerReferences")) {
+        if (write.oldObject().isPresent()
+                && (write.changes("metadata", "ownerReferences")
+                        || write.changes(
+                                "metadata",
+                                "annotations",
+                                PropagationAnnotations.TRANSLATED_FROM))) {
             require(
                     write,
                     "delete",
                     write.key(),
-                    "changing metadata.ownerReferences can get the object deleted");
+                    "changing the owners, in metadata.ownerReferences or the annotation "
+                            + PropagationAnnotations.TRANSLATED_FROM
+                            + ", can get the object deleted");
             checkDelete(write.caller(), write.key(), write.oldObject().get());
         }
     }

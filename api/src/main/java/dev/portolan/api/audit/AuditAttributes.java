@@ -1,7 +1,6 @@
 package dev.portolan.api.audit;
 
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.protocol.RequestUrl;
 import dev.portolan.api.query.FieldSelector;
@@ -40,9 +39,8 @@ record AuditAttributes(String verb, String path, Optional<RequestPath.Resource> 
             Map<String, List<String>> query) {
         String verb =
                 switch (method) {
-                    case "get", "head" -> {
-                        if (resource.legacyWatch()
-                                || ApiRequest.isTrue(query.getOrDefault("watch", List.of()))) {
+                    case "get", "head", "options" -> {
+                        if (resource.isWatch(query)) {
                             yield "watch";
                         }
                         yield resource.isCollection() ? "list" : "get";

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -242,7 +243,7 @@ final class AuditEvent implements RequestAudit {
             }
             return request.method().equals("PATCH")
                     ? RequestBodyParser.parseJson(request)
-                    : RequestBodyParser.parseObject(request);
+                    : RequestBodyParser.parseObject(request, new ArrayList<>());
         } catch (ApiException e) {
             return MissingNode.getInstance();
         }

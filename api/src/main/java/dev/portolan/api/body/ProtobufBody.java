@@ -29,7 +29,7 @@ public final class ProtobufBody {
     /**
      * Returns the object in a body as JSON.
      *
-     * @throws ApiException 400 if the body is malformed, 415 if its kind has no protobuf descriptor
+     * @throws ApiException 400 if the body is malformed, or its kind has no protobuf descriptor
      */
     public static ObjectNode decode(byte[] body) {
         if (body.length < MAGIC.length
@@ -48,12 +48,9 @@ public final class ProtobufBody {
             Descriptor descriptor =
                     ProtobufKinds.find(apiVersion, kind)
                             .orElseThrow(() ->
-                                    ApiErrors.unsupportedMediaType(
-                                            "application/json, application/yaml for "
-                                                    + kind
-                                                    + " of \""
-                                                    + apiVersion
-                                                    + "\""));
+                                    ApiErrors.badRequest(
+                                            "no kind \"%s\" of version \"%s\" is known in protobuf"
+                                                    .formatted(kind, apiVersion)));
             var raw = (ByteString) ProtobufToJson.field(envelope, "raw");
             ObjectNode object =
                     ProtobufToJson.toObject(BoundedProtobufParser.parse(descriptor, raw));

@@ -23,6 +23,9 @@ import java.util.zip.GZIPInputStream;
 final class ProtobufKinds {
     static final String RESOURCE = "kubernetes-descriptors.binpb.gz";
     static final String META_PACKAGE = "k8s.io.apimachinery.pkg.apis.meta.v1.";
+    static final String CRD_PACKAGE = "k8s.io.apiextensions_apiserver.pkg.apis.apiextensions.v1.";
+    static final String AGGREGATOR_PACKAGE = "k8s.io.kube_aggregator.pkg.apis.apiregistration.v1.";
+
     private static final Map<String, Descriptor> MESSAGES = load();
 
     /** The message that wraps every protobuf body. */
@@ -37,7 +40,18 @@ final class ProtobufKinds {
     static Optional<Descriptor> find(String apiVersion, String kind) {
         int slash = apiVersion.indexOf('/');
         String group = slash < 0 ? "core" : apiVersion.substring(0, slash).split("\\.", 2)[0];
-        String name = "k8s.io.api." + group + "." + apiVersion.substring(slash + 1) + "." + kind;
+        String name =
+                switch (apiVersion) {
+                    case "apiextensions.k8s.io/v1" -> CRD_PACKAGE + kind;
+                    case "apiregistration.k8s.io/v1" -> AGGREGATOR_PACKAGE + kind;
+                    default ->
+                            "k8s.io.api."
+                                    + group
+                                    + "."
+                                    + apiVersion.substring(slash + 1)
+                                    + "."
+                                    + kind;
+                };
         return Optional.ofNullable(MESSAGES.get(name))
                 .or(() ->
                         kind.endsWith("Options")

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CaseFormat;
+import com.google.common.base.Splitter;
+import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,11 +16,14 @@ import com.google.protobuf.Message;
 import dev.portolan.api.schema.BoundedParser;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A converter from Kubernetes protobuf messages to the API's JSON.
@@ -37,6 +43,7 @@ final class ProtobufToJson {
                     "ephemeralContainerCommon",
                     "handler",
                     "localObjectReference",
+                    "deviceConfiguration",
                     "ingressRuleValue",
                     "rule",
                     "ruleWithOperations");
@@ -46,61 +53,21 @@ final class ProtobufToJson {
             Map.of(
                     "aPIGroup",
                     "apiGroup",
+                    "uID",
+                    "uid",
                     "Webhooks",
                     "webhooks",
                     "Name",
                     "name",
                     "Expression",
-                    "expression");
+                    "expression",
+                    "JSONSchemaProps.ref",
+                    "$ref",
+                    "JSONSchemaProps.schema",
+                    "$schema");
 
-    /** Fields that are pointers in Go, so that zero, false or empty differs from absent. */
-    private static final Set<String> POINTER_FIELDS =
-            Set.of(
-                    "activeDeadlineSeconds",
-                    "allocateLoadBalancerNodePorts",
-                    "allowPrivilegeEscalation",
-                    "allowVolumeExpansion",
-                    "automountServiceAccountToken",
-                    "averageUtilization",
-                    "backoffLimit",
-                    "backoffLimitPerIndex",
-                    "blockOwnerDeletion",
-                    "completions",
-                    "controller",
-                    "defaultMode",
-                    "enableServiceLinks",
-                    "failedJobsHistoryLimit",
-                    "fsGroup",
-                    "gracePeriodSeconds",
-                    "hostUsers",
-                    "immutable",
-                    "leaseTransitions",
-                    "maxFailedIndexes",
-                    "minReplicas",
-                    "mode",
-                    "optional",
-                    "orphanDependents",
-                    "parallelism",
-                    "partition",
-                    "priority",
-                    "privileged",
-                    "progressDeadlineSeconds",
-                    "readOnlyRootFilesystem",
-                    "replicas",
-                    "revisionHistoryLimit",
-                    "runAsGroup",
-                    "runAsNonRoot",
-                    "runAsUser",
-                    "setHostnameAsFQDN",
-                    "shareProcessNamespace",
-                    "stabilizationWindowSeconds",
-                    "startingDeadlineSeconds",
-                    "storageClassName",
-                    "successfulJobsHistoryLimit",
-                    "suspend",
-                    "terminationGracePeriodSeconds",
-                    "tolerationSeconds",
-                    "ttlSecondsAfterFinished");
+    /** The content of {@code pointer-fields.txt}. */
+    private static final Set<String> POINTER_FIELDS = loadPointerFields();
 
     private ProtobufToJson() {}
 
@@ -115,18 +82,45 @@ final class ProtobufToJson {
             FieldDescriptor field = entry.getKey();
             if (entry.getValue() instanceof List<?> items) {
                 object.set(
-                        JSON_NAMES.getOrDefault(field.getName(), field.getName()),
-                        field.isMapField() ? toMap(items) : toArray(field, items));
+                        jsonName(field), field.isMapField() ? toMap(items) : toArray(field, items));
                 continue;
             }
             JsonNode value = toValue(field, entry.getValue());
             if (INLINED_FIELDS.contains(field.getName()) && value instanceof ObjectNode inlined) {
                 object.setAll(inlined);
             } else if (!isOmitted(field, value)) {
-                object.set(JSON_NAMES.getOrDefault(field.getName(), field.getName()), value);
+                object.set(jsonName(field), value);
             }
         }
+        // Validation then treats a field of a newer Kubernetes like an unknown one in JSON.
+        message.getUnknownFields()
+                .asMap()
+                .forEach((number, field) -> {
+                    if (field.getVarintList().stream().anyMatch(value -> value != 0)
+                            || field.getLengthDelimitedList().stream()
+                                    .anyMatch(bytes -> !bytes.isEmpty())
+                            || !field.getFixed64List().isEmpty()) {
+                        object.put("protobufField" + number, true);
+                    }
+                });
         return object;
+    }
+
+    private static String jsonName(FieldDescriptor field) {
+        String name = field.getName();
+        return name.startsWith("xKubernetes")
+                ? CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name)
+                : JSON_NAMES.getOrDefault(
+                        field.getContainingType().getName() + "." + name,
+                        JSON_NAMES.getOrDefault(name, name));
+    }
+
+    /**
+     * Returns the node that parsing the number as JSON gives, because nodes of different types are
+     * never equal.
+     */
+    private static JsonNode number(long value) {
+        return value == (int) value ? NODES.numberNode((int) value) : NODES.numberNode(value);
     }
 
     private static boolean isOmitted(FieldDescriptor field, JsonNode value) {
@@ -141,7 +135,10 @@ final class ProtobufToJson {
                     case STRING, BYTE_STRING -> value.asText().isEmpty();
                     case ENUM, MESSAGE -> false;
                 };
-        return isZero && !POINTER_FIELDS.contains(field.getName());
+        return isZero
+                && !POINTER_FIELDS.contains(jsonName(field))
+                && !POINTER_FIELDS.contains(
+                        field.getContainingType().getName() + "." + jsonName(field));
     }
 
     private static ArrayNode toArray(FieldDescriptor field, List<?> items)
@@ -167,10 +164,15 @@ final class ProtobufToJson {
     private static JsonNode toValue(FieldDescriptor field, Object value)
             throws InvalidProtocolBufferException {
         return switch (field.getJavaType()) {
-            case INT -> NODES.numberNode((Integer) value);
-            case LONG -> NODES.numberNode((Long) value);
-            case FLOAT -> NODES.numberNode((Float) value);
-            case DOUBLE -> NODES.numberNode((Double) value);
+            case INT, LONG -> number(((Number) value).longValue());
+            case FLOAT, DOUBLE -> {
+                double real = ((Number) value).doubleValue();
+                if (!Double.isFinite(real)) {
+                    throw new InvalidProtocolBufferException(
+                            field.getName() + " is not a finite number");
+                }
+                yield real == (long) real ? number((long) real) : NODES.numberNode(real);
+            }
             case BOOLEAN -> NODES.booleanNode((Boolean) value);
             case STRING, ENUM -> NODES.textNode(value.toString());
             case BYTE_STRING ->
@@ -201,6 +203,16 @@ final class ProtobufToJson {
                     toArray(
                             message.getDescriptorForType().findFieldByName("items"),
                             (List<?>) field(message, "items"));
+            case ProtobufKinds.CRD_PACKAGE + "JSON" -> parseEmbeddedJson(field(message, "raw"));
+            case ProtobufKinds.CRD_PACKAGE + "JSONSchemaPropsOrBool",
+                    ProtobufKinds.CRD_PACKAGE + "JSONSchemaPropsOrArray",
+                    ProtobufKinds.CRD_PACKAGE + "JSONSchemaPropsOrStringArray" -> {
+                // A union: the schema if there is one, or else the list or the flag.
+                ObjectNode union = toObject(message);
+                yield union.has("schema")
+                        ? union.get("schema")
+                        : union.valueStream().findFirst().orElse(NODES.booleanNode(false));
+            }
             default -> toObject(message);
         };
     }
@@ -230,5 +242,19 @@ final class ProtobufToJson {
 
     static Object field(Message message, String name) {
         return message.getField(message.getDescriptorForType().findFieldByName(name));
+    }
+
+    private static Set<String> loadPointerFields() {
+        try {
+            return Resources.readLines(
+                            Resources.getResource(ProtobufToJson.class, "pointer-fields.txt"),
+                            StandardCharsets.UTF_8)
+                    .stream()
+                    .filter(line -> !line.startsWith("#"))
+                    .flatMap(Splitter.on(' ')::splitToStream)
+                    .collect(Collectors.toUnmodifiableSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

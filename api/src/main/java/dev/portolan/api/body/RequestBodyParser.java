@@ -12,6 +12,7 @@ import dev.portolan.api.schema.BoundedParser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** The parser of request bodies in JSON, YAML or Kubernetes protobuf. */
 public final class RequestBodyParser {
@@ -33,6 +34,20 @@ public final class RequestBodyParser {
             case ProtobufBody.MEDIA_TYPE -> ProtobufBody.decode(request.body());
             default -> throw ApiErrors.unsupportedMediaType(SUPPORTED_MEDIA_TYPES);
         };
+    }
+
+    /**
+     * Like {@link #parseObject(ApiRequest)}, but accepts repeated fields in JSON, and adds their
+     * paths to {@code duplicates}.
+     */
+    public static ObjectNode parseObject(ApiRequest request, List<String> duplicates) {
+        try {
+            return Set.of("", "application/json").contains(mediaType(request))
+                    ? requireObject(BoundedParser.parseJson(request.body(), duplicates))
+                    : parseObject(request);
+        } catch (IOException e) {
+            throw parseError(e);
+        }
     }
 
     /** Parses the body as JSON regardless of its content type, as patches require. */

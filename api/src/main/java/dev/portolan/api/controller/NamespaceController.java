@@ -21,11 +21,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
- * Finishes the deletion of a namespace once no finalizer holds it. The request that began it
- * cannot: a controller may write to the namespace after the last sweep, or remove the last
+ * Goes on with the deletion of a namespace, and keeps its conditions current. The request that
+ * began it cannot: a controller may write to the namespace after the last sweep, or remove the last
  * finalizer without the API.
  */
 final class NamespaceController implements Reconciler<ResourceKey> {
@@ -69,19 +68,9 @@ final class NamespaceController implements Reconciler<ResourceKey> {
     public ReconcileResult reconcile(ResourceKey key) {
         Optional<StoredObject> namespace =
                 store.getLocal(key).filter(NamespaceController::isTerminating);
-        return namespace.isEmpty() || isHeld(namespace.get()) || delete(namespace.get())
+        return namespace.isEmpty() || delete(namespace.get())
                 ? ReconcileResult.DONE
                 : ReconcileResult.RETRY;
-    }
-
-    private boolean isHeld(StoredObject namespace) {
-        Namespace name = Namespace.of(namespace.key().name());
-        Stream<StoredObject> contents =
-                store.types().stream()
-                        .flatMap(type -> store.listLocal(type, name).stream())
-                        .filter(object -> object.key().namespace().equals(name));
-        return Stream.concat(Stream.of(namespace), contents)
-                .anyMatch(object -> !object.content().at("metadata", "finalizers").isEmpty());
     }
 
     /** Repeats the request, which sweeps the namespace again. Returns false if it was refused. */

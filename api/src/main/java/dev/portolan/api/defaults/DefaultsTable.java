@@ -33,6 +33,7 @@ final class DefaultsTable {
     private static final Set<String> OPTIONAL_OBJECTS = names("optionalObjects");
     private static final Set<String> KEEP_ZERO = names("keepZero");
     private static final Set<String> OMIT_ZERO = names("omitZero");
+    private static final Set<String> WITHOUT_GENERATION = names("withoutGeneration");
 
     /** The groups whose kinds have a handler of their own, and are served as stored. */
     private static final Set<String> OTHER_GROUPS =
@@ -46,6 +47,10 @@ final class DefaultsTable {
 
     static boolean covers(ServedKind kind) {
         return !OTHER_GROUPS.contains(kind.group());
+    }
+
+    static boolean hasGeneration(ServedKind kind) {
+        return !WITHOUT_GENERATION.contains(kind.kind());
     }
 
     static ObjectDefaults of(ServedKind kind) {

@@ -11,13 +11,15 @@ import com.google.common.hash.Hashing;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PlaceholderClusterIp;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.BitSet;
 import java.util.Set;
 
 /**
  * The values that kube-apiserver generates for a new object: the addresses and node ports of a
- * Service, the selector of a Job, and the finalizer of a Namespace.
+ * Service, the selector of a Job, the first revision of a Deployment, and the finalizer of a
+ * Namespace.
  *
  * <p>Each member allocates its own values, and nothing routes to those of the control cluster. So
  * they are derived from the object's UID instead of being stored: every control node serves the
@@ -34,6 +36,10 @@ final class GeneratedValues {
     private GeneratedValues() {}
 
     static void addTo(ServedKind kind, ObjectNode object) {
+        if (!DefaultsTable.hasGeneration(kind)
+                && object.get("metadata") instanceof ObjectNode metadata) {
+            metadata.remove("generation");
+        }
         if (!(object.get("spec") instanceof ObjectNode spec)) {
             return;
         }
@@ -42,6 +48,9 @@ final class GeneratedValues {
                 allocate(object.path("metadata").path("uid").asText(), spec);
             }
             addIpFamilies(spec);
+        } else if (kind.type().equals(ResourceType.DEPLOYMENTS)) {
+            setAbsent(object.path("metadata"), "annotations", object.objectNode());
+            setAbsent(object.at("/metadata/annotations"), RolloutHistory.DEPLOYMENT_REVISION, "1");
         } else if (kind.type().equals(ResourceType.JOBS)) {
             addJobSelector(object, spec);
         } else if (kind.type().equals(ResourceType.VOLUME_CLAIMS)) {

@@ -4,19 +4,23 @@ import com.google.common.cache.CacheBuilder;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
 
 /**
  * Derives the current ReplicaSet or ControllerRevision from a workload and its changes.
  * Thread-safe.
  */
-final class CurrentRevisions {
+public final class CurrentRevisions {
     /**
      * The revisions that are in use, by the identity of their workload's content. Without this
      * sharing, each open list and watch would hold, and compute, a copy of every pod template.
@@ -31,6 +35,25 @@ final class CurrentRevisions {
         return RolloutKind.of(workload.key().type())
                 .filter(_ -> WorkloadRevision.hasHistory(workload.key()))
                 .map(kind -> derive(kind, workload));
+    }
+
+    /**
+     * Returns a Deployment's ReplicaSet with a revision number, or its current one if the history
+     * has no such revision. Only a past number takes a list.
+     */
+    public static Optional<Document> numbered(
+            StoredObject deployment, long number, ResourceStore store) {
+        Stream<StoredObject> past =
+                number == RolloutHistory.numberOfDeployment(deployment.content())
+                        ? Stream.empty()
+                        : WorkloadRevision.entriesNamedFor(
+                                deployment.key(),
+                                store.listLocal(
+                                        ResourceType.REPLICA_SETS, deployment.key().namespace()));
+        return past.filter(entry -> WorkloadRevision.numberOfEntry(entry.content()) == number)
+                .findFirst()
+                .or(() -> of(deployment))
+                .map(StoredObject::content);
     }
 
     private static StoredObject derive(RolloutKind kind, StoredObject workload) {

@@ -193,7 +193,7 @@ public final class KubernetesApi {
                     "the server needs the namespace of %s: .../namespaces/NAMESPACE/%s/NAME"
                             .formatted(kind.type(), kind.plural()));
         }
-        if (isRead && (path.legacyWatch() || request.flag("watch"))) {
+        if (isRead && path.isWatch(request.query())) {
             var watch =
                     new ResourceRequest(
                             kind,

@@ -6,10 +6,14 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A parsed URL path of the Kubernetes API. */
 public sealed interface RequestPath {
+    /** The subresource that takes any further path and query. */
+    String PROXY = "proxy";
+
     /** {@code /api}: the versions of the core group. */
     record CoreVersions() implements RequestPath {}
 
@@ -39,6 +43,16 @@ public sealed interface RequestPath {
             String subresource,
             boolean legacyWatch)
             implements RequestPath, RequestPathResourceBuilder.With {
+        /**
+         * Returns true if a GET of this path is a watch. The query of a proxy call belongs to the
+         * pod.
+         */
+        public boolean isWatch(Map<String, List<String>> query) {
+            return legacyWatch
+                    || (!subresource.equals(PROXY)
+                            && ApiRequest.isTrue(query.getOrDefault("watch", List.of())));
+        }
+
         public boolean isCollection() {
             return name.isEmpty();
         }
@@ -96,7 +110,7 @@ public sealed interface RequestPath {
             namespace = Namespace.of(rest.get(1));
             rest = rest.subList(2, rest.size());
         }
-        if (rest.size() > 3) {
+        if (rest.size() > 3 && (legacyWatch || !rest.get(2).equals(PROXY))) {
             return Optional.empty();
         }
         return Optional.of(

@@ -3,6 +3,7 @@ package dev.portolan.api.schema;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
@@ -14,6 +15,9 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 
 import dev.portolan.model.patch.JsonTreeLimits;
+import dev.portolan.model.resource.MessageText;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,8 +50,12 @@ public final class BoundedParser {
     private final JsonParser parser;
     private int valueCount;
 
-    private BoundedParser(JsonParser parser) {
+    /** Receives the paths of repeated fields; null refuses them. */
+    private final @Nullable List<String> duplicates;
+
+    private BoundedParser(JsonParser parser, @Nullable List<String> duplicates) {
         this.parser = parser;
+        this.duplicates = duplicates;
     }
 
     /**
@@ -56,11 +64,20 @@ public final class BoundedParser {
      * @throws IOException if the text is malformed or exceeds a limit
      */
     public static JsonNode parseJson(byte[] text) throws IOException {
+        return parseJson(text, null);
+    }
+
+    /**
+     * Like {@link #parseJson(byte[])}, but the last value of a repeated field wins, and its path is
+     * added to {@code duplicates}.
+     */
+    public static JsonNode parseJson(byte[] text, @Nullable List<String> duplicates)
+            throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             JsonNode value =
                     parser.nextToken() == null
                             ? NODES.missingNode()
-                            : new BoundedParser(parser).readDocument();
+                            : new BoundedParser(parser, duplicates).readDocument();
             if (parser.nextToken() != null) {
                 throw new JsonParseException(parser, "more text follows the first value");
             }
@@ -89,7 +106,7 @@ public final class BoundedParser {
                                 .newDecoder()
                                 .decode(ByteBuffer.wrap(text))
                                 .toString())) {
-            var reader = new BoundedParser(parser);
+            var reader = new BoundedParser(parser, null);
             List<JsonNode> documents = new ArrayList<>();
             while (parser.nextToken() != null) {
                 documents.add(reader.readDocument());
@@ -134,12 +151,33 @@ public final class BoundedParser {
         ObjectNode object = NODES.objectNode();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
-            parser.nextToken();
-            if (object.replace(name, readValue(depth + 1)) != null) {
-                throw new JsonParseException(parser, "Duplicate field '" + name + "'");
+            if (object.has(name)) {
+                onDuplicate(name);
             }
+            parser.nextToken();
+            object.set(name, readValue(depth + 1));
         }
         return object;
+    }
+
+    private void onDuplicate(String name) throws JsonParseException {
+        if (duplicates == null || duplicates.size() == SchemaValidator.MAX_PROBLEMS) {
+            throw new JsonParseException(
+                    parser,
+                    "line %d: key \"%s\" already set in map"
+                            .formatted(parser.currentTokenLocation().getLineNr(), name));
+        }
+        String path = "";
+        for (JsonStreamContext level = parser.getParsingContext();
+                !level.inRoot();
+                level = level.getParent()) {
+            path =
+                    (level.inArray()
+                                    ? "[" + level.getCurrentIndex() + "]"
+                                    : "." + level.getCurrentName())
+                            + path;
+        }
+        duplicates.add(MessageText.abbreviate(path.substring(1)));
     }
 
     private JsonNode readArray(int depth) throws IOException {

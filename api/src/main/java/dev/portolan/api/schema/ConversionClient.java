@@ -9,7 +9,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -140,10 +139,9 @@ final class ConversionClient {
         String named = definition.text("metadata", "annotations", MEMBERS_ANNOTATION);
         Stream<ClusterName> trusted =
                 named.isEmpty()
-                        ? store.listLocal(ResourceType.PLACEMENTS, service.namespace()).stream()
-                                .flatMap(stored ->
-                                        membersWith(
-                                                service, Placement.read(stored.content()).spec()))
+                        ? Placement.membersGiven(
+                                service,
+                                store.localContents(ResourceType.PLACEMENTS, service.namespace()))
                         : Splitter.on(',')
                                 .trimResults()
                                 .splitToStream(named)
@@ -153,18 +151,6 @@ final class ConversionClient {
                 .filter(this::isReady)
                 .sorted(Comparator.comparing(last::contains))
                 .toList();
-    }
-
-    private static Stream<ClusterName> membersWith(ResourceKey service, Placement.Spec placement) {
-        boolean isPlaced =
-                placement.workload().equals(new Placement.Target("v1", "Service", service.name()));
-        List<Placement.Dependency> uses =
-                placement.dependencies().stream()
-                        .filter(dependency -> dependency.key(service.namespace()).equals(service))
-                        .toList();
-        return placement.clusters().stream()
-                .map(ClusterReplicas::cluster)
-                .filter(member -> isPlaced || uses.stream().anyMatch(use -> use.goesTo(member)));
     }
 
     private boolean isReady(ClusterName member) {

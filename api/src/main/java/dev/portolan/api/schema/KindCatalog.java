@@ -1,5 +1,7 @@
 package dev.portolan.api.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -10,6 +12,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.view.MemberConversionWebhooks;
+import dev.portolan.model.workload.NewerField;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,10 +43,18 @@ public final class KindCatalog implements KindLookup {
     /** Replaced only by {@link #update}, under this object's lock. */
     private volatile Snapshot snapshot;
 
+    private volatile Extension extension;
+
+    /**
+     * The built-in kinds with the fields of newer members, and the entries that these come from.
+     */
+    private record Extension(Optional<Revision> source, NewerSchemas schemas) {}
+
     private record Snapshot(
             Revision checkedAt,
             Map<String, StoredCrd> byName,
             List<StoredCrd> oldestFirst,
+            KindRegistry builtIn,
             KindRegistry registry) {
         boolean has(StoredObject object) {
             StoredCrd known = byName.get(object.key().name());
@@ -60,7 +71,8 @@ public final class KindCatalog implements KindLookup {
         this.conversions = new ConversionClient(store, webhooks);
         this.fixed = fixed;
         this.store = store;
-        this.snapshot = new Snapshot(Revision.ZERO, Map.of(), List.of(), fixed);
+        this.snapshot = new Snapshot(Revision.ZERO, Map.of(), List.of(), fixed, fixed);
+        this.extension = new Extension(Optional.empty(), new NewerSchemas(fixed, Map.of()));
     }
 
     /** Returns the kinds that are served without a stored definition. */
@@ -97,7 +109,7 @@ public final class KindCatalog implements KindLookup {
      */
     public Optional<ServedKind> byPath(
             String group, String version, String plural, ReadConsistency level) {
-        Optional<ServedKind> kind = fixed.byPath(group, version, plural);
+        Optional<ServedKind> kind = newerSchemas().kinds().byPath(group, version, plural);
         if (kind.isPresent() || fixed.reservesGroup(group)) {
             return kind;
         }
@@ -124,10 +136,34 @@ public final class KindCatalog implements KindLookup {
 
     private Optional<ServedKind> find(
             String group, Function<KindRegistry, Optional<ServedKind>> lookup) {
-        Optional<ServedKind> kind = lookup.apply(fixed);
+        Optional<ServedKind> kind = lookup.apply(newerSchemas().kinds());
         return kind.isPresent() || fixed.reservesGroup(group)
                 ? kind
                 : lookup.apply(current()).or(() -> lookup.apply(latest()));
+    }
+
+    @Override
+    public Optional<NewerField> newestField(ServedKind kind, JsonNode object) {
+        return newerSchemas().newestIn(kind, object);
+    }
+
+    private NewerSchemas newerSchemas() {
+        Extension known = extension;
+        Optional<StoredObject> stored =
+                read(ReadConsistency.LOCAL, level -> store.get(NewerSchemas.KEY, level))
+                        .flatMap(found -> found);
+        Optional<Revision> source = stored.map(StoredObject::revision);
+        if (!source.equals(known.source())) {
+            known =
+                    new Extension(
+                            source,
+                            new NewerSchemas(
+                                    fixed,
+                                    stored.map(found -> found.content().textMap("data"))
+                                            .orElse(Map.of())));
+            extension = known;
+        }
+        return known.schemas();
     }
 
     private KindRegistry registryWith(StoredObject definition) {
@@ -164,19 +200,25 @@ public final class KindCatalog implements KindLookup {
         if (old.checkedAt().isAfter(list.revision())) {
             return old;
         }
+        KindRegistry builtIn = newerSchemas().kinds();
         boolean unchanged =
-                list.items().size() == old.byName().size()
+                builtIn.equals(old.builtIn())
+                        && list.items().size() == old.byName().size()
                         && list.items().stream().allMatch(old::has);
         Snapshot next =
                 unchanged
                         ? new Snapshot(
-                                list.revision(), old.byName(), old.oldestFirst(), old.registry())
-                        : rebuild(old, list);
+                                list.revision(),
+                                old.byName(),
+                                old.oldestFirst(),
+                                builtIn,
+                                old.registry())
+                        : rebuild(old, list, builtIn);
         snapshot = next;
         return next;
     }
 
-    private Snapshot rebuild(Snapshot old, ResourceList list) {
+    private Snapshot rebuild(Snapshot old, ResourceList list, KindRegistry builtIn) {
         Map<String, StoredCrd> byName = new HashMap<>(old.byName());
         Set<String> stored = new HashSet<>();
         for (StoredObject object : list.items()) {
@@ -188,14 +230,15 @@ public final class KindCatalog implements KindLookup {
         byName.keySet().retainAll(stored);
         List<StoredCrd> oldestFirst =
                 byName.values().stream().sorted(Comparator.comparing(StoredCrd::created)).toList();
-        return new Snapshot(list.revision(), byName, oldestFirst, registryOf(oldestFirst));
+        return new Snapshot(
+                list.revision(), byName, oldestFirst, builtIn, registryOf(builtIn, oldestFirst));
     }
 
     /**
      * Checks the names again, because a client can write the status of a definition. The oldest
      * definition keeps a contested kind.
      */
-    private KindRegistry registryOf(List<StoredCrd> oldestFirst) {
+    private KindRegistry registryOf(KindRegistry builtIn, List<StoredCrd> oldestFirst) {
         Set<String> takenKinds = new HashSet<>();
         fixed.kinds().forEach(kind -> takenKinds.add(kind.group() + "/" + kind.kind()));
         List<ServedKind> applied = new ArrayList<>();
@@ -213,6 +256,6 @@ public final class KindCatalog implements KindLookup {
                 Comparator.comparing(ServedKind::group)
                         .thenComparing(ServedKind::version, VersionPriority.HIGHEST_FIRST)
                         .thenComparing(ServedKind::plural));
-        return applied.isEmpty() ? fixed : fixed.withKinds(applied);
+        return applied.isEmpty() ? builtIn : builtIn.withKinds(applied);
     }
 }

@@ -1,6 +1,9 @@
 package dev.portolan.api.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.NewerField;
 
 import java.util.Optional;
 
@@ -14,4 +17,12 @@ public interface KindLookup {
 
     /** Returns the preferred version of a type. */
     Optional<ServedKind> byType(ResourceType type);
+
+    /**
+     * Returns the field of an object that needs the newest Kubernetes, if it has one from {@link
+     * NewerSchemas}.
+     */
+    default Optional<NewerField> newestField(ServedKind kind, JsonNode object) {
+        return Optional.empty();
+    }
 }

@@ -41,6 +41,11 @@ final class KubernetesSchemas {
         return DEFINITIONS.required(name).deepCopy();
     }
 
+    /** Returns a copy of all definitions' JSON. */
+    static ObjectNode rawDefinitions() {
+        return DEFINITIONS.deepCopy();
+    }
+
     static String description(String name) {
         return DEFINITIONS.path(name).path("description").asText();
     }

@@ -42,9 +42,4 @@ public record ValidationReport(List<String> unknownFields, List<Problem> problem
     public List<String> warnings() {
         return unknownFields.stream().map(path -> "unknown field \"" + path + "\"").toList();
     }
-
-    /** Returns the error message for {@code fieldValidation=Strict}. */
-    public String strictError() {
-        return "strict decoding error: " + String.join(", ", warnings());
-    }
 }

@@ -26,6 +26,12 @@ omitZero: [
   unschedulable, chapAuthDiscovery, chapAuthSession, sslEnabled, insecureSkipTLSVerify]
 keepZero: [v1.AzureDiskVolumeSource.readOnly, v1.CSIVolumeSource.readOnly]
 
+# The kinds that are served without `metadata.generation`.
+withoutGeneration: [
+  Service, Endpoints, ConfigMap, Secret, ServiceAccount, Namespace, Event, Node, PersistentVolumeClaim, PersistentVolume, StorageClass,
+  VolumeAttributesClass, RuntimeClass, Role, RoleBinding, ClusterRole, ClusterRoleBinding, Lease, LimitRange, ResourceQuota,
+  ResourceClaim, ResourceClaimTemplate, ControllerRevision]
+
 # A field manager owns these objects when they are set by default. All other default objects always exist.
 optionalObjects: [securityContext, rollingUpdate, persistentVolumeClaimRetentionPolicy]
 
@@ -49,6 +55,7 @@ definitions:
 
   # Pods
   v1.Pod: {set: {spec: {}, status: {}}, compute: pod}
+  v1.PodTemplate: {set: {template: {}}}
   v1.PodTemplateSpec: {set: {metadata: {}, spec: {}}}
   v1.PodSpec:
     set:

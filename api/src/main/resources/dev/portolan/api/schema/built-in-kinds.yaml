@@ -41,6 +41,15 @@ kinds:
       - {name: Nominated Node, priority: 1, jsonPath: .status.nominatedNodeName, ifEmpty: "<none>", description: Node nominated by preemption.}
       - {name: Readiness Gates, priority: 1, function: podReadinessGates, description: Passing readiness gates out of the total.}
 
+  - kind: PodTemplate
+    apiVersion: v1
+    plural: podtemplates
+    columns:
+      - Name
+      - {name: Containers, jsonPath: ".template.spec.containers[*].name", description: Names of each container in the template.}
+      - {name: Images, jsonPath: ".template.spec.containers[*].image", description: Images referenced by each container in the template.}
+      - {name: Pod Labels, jsonPath: .template.metadata.labels, as: map, description: Labels of the template.}
+
   - kind: Node
     apiVersion: v1
     plural: nodes
@@ -405,6 +414,25 @@ kinds:
       - {name: ReclaimPolicy, jsonPath: .reclaimPolicy, ifAbsent: Delete, description: Action taken when a volume is released.}
       - {name: VolumeBindingMode, jsonPath: .volumeBindingMode, ifAbsent: Immediate, description: Timing of provisioning and binding.}
       - {name: AllowVolumeExpansion, jsonPath: .allowVolumeExpansion, ifAbsent: "false", description: Whether volumes can grow.}
+      - Age
+
+  - kind: VolumeAttributesClass
+    apiVersion: storage.k8s.io/v1
+    plural: volumeattributesclasses
+    scope: Cluster
+    shortNames: [vac]
+    columns:
+      - Name
+      - {name: DriverName, jsonPath: .driverName, description: Driver that applies the attributes.}
+      - Age
+
+  - kind: RuntimeClass
+    apiVersion: node.k8s.io/v1
+    plural: runtimeclasses
+    scope: Cluster
+    columns:
+      - Name
+      - {name: Handler, jsonPath: .handler, description: Configuration of the container runtime.}
       - Age
 
   - kind: CSIDriver

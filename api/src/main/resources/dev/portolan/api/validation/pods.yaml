@@ -1,6 +1,10 @@
 # The validation of pods, pod templates and volumes. RuleSyntax describes the format.
 
 v1.Pod: {$: podUpdate}
+v1.PodTemplate: {}
+v1.RuntimeClass: {handler: "always:dnsLabel immutable"}
+v1.Overhead: {podFixed: values:nonNegative}
+v1.Scheduling: {nodeSelector: labels}
 v1.PodTemplateSpec:
   $: templateMetadata
   spec.ephemeralContainers: forbidden
@@ -182,6 +186,7 @@ v1.CSIDriverSpec:
   tokenRequests: unique(audience)
   volumeLifecycleModes: each:enum(Persistent,Ephemeral) immutable
 storage.v1.TokenRequest: {audience: any, expirationSeconds: min(600)}
+v1.VolumeAttributesClass: {driverName: required driverQualifiedName frozen, parameters: required frozen}
 v1.StorageClass:
   provisioner: required driverQualifiedName frozen
   parameters: frozen

@@ -57,7 +57,7 @@ class AuditLogTest {
         String path = "/api/v1/namespaces/shop/configmaps";
         String query = "padding=" + "x".repeat(2000) + "&dryRun=All";
         byte[] body =
-                ("{\"padding\":\"" + "x".repeat(300_000) + "\",\"data\":{\"k\":\"v\"}}")
+                ("{\"padding\":\"" + "x".repeat(300_000) + "\",\"data\":1,\"data\":{\"k\":\"v\"}}")
                         .getBytes(UTF_8);
         RequestAudit audit =
                 AuditLog.of(policy("{level: Request}"), lines::add, InstantSource.system())

@@ -10,10 +10,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.ApiTarget;
 import dev.portolan.api.ReferenceApiServer;
 import dev.portolan.api.TestApiServer;
+import dev.portolan.api.body.ProtobufBody;
 import dev.portolan.api.schema.BundledYaml;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.fixture.PublishedManifests;
+import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,7 @@ class DifferentialIT {
     @Test
     void answersAsKubeApiserverDoes() throws IOException {
         List<Outcome> outcomes;
+        List<String> protobuf;
         try (TestApiServer server = TestApiServer.ofFederation()) {
             ApiTarget portolan = ApiTarget.of(server);
             ProbePlan plan = plan(portolan);
@@ -65,6 +68,7 @@ class DifferentialIT {
                     plan.dryRuns().stream().distinct().toList().parallelStream()
                             .map(probe -> compare(probe, portolan))
                             .toList();
+            protobuf = compareProtobuf(plan, portolan);
         }
 
         List<Outcome> disagreements =
@@ -74,6 +78,7 @@ class DifferentialIT {
                 "differential requests=%d disagreements=%d agreement=%.2f%%%n",
                 outcomes.size(), disagreements.size(), 100 * agreement);
         assertThat(unexplained(disagreements).stream().limit(20)).isEmpty();
+        assertThat(protobuf.stream().limit(20)).isEmpty();
         assertThat(outcomes.size()).isGreaterThanOrEqualTo(MIN_REQUESTS);
         assertThat(agreement).isGreaterThanOrEqualTo(MIN_AGREEMENT);
     }
@@ -183,10 +188,56 @@ class DifferentialIT {
     }
 
     private static Outcome compare(Probe probe, ApiTarget portolan) {
-        return new Outcome(
-                probe,
-                ResponseComparison.differences(
-                        RecordedResponses.send(probe, REFERENCE.target()), probe.sendTo(portolan)));
+        ApiTarget.Response expected = RecordedResponses.send(probe, REFERENCE.target());
+        List<String> differences =
+                new ArrayList<>(ResponseComparison.differences(expected, probe.sendTo(portolan)));
+        if (probe.method().equals("POST")
+                && expected.code() == 201
+                && probe.body().contains("\"name\":\"" + expected.json().name() + "\"")) {
+            new ProtobufComparison(REFERENCE.target(), portolan)
+                    .create(probe, expected)
+                    .forEach(line -> differences.add("JSON against protobuf: " + line));
+        }
+        return new Outcome(probe, differences);
+    }
+
+    /** Writes each stored object back in protobuf, and sends broken and misdirected bodies. */
+    private static List<String> compareProtobuf(ProbePlan plan, ApiTarget portolan)
+            throws IOException {
+        var comparison = new ProtobufComparison(REFERENCE.target(), portolan);
+        List<String> differences = new ArrayList<>();
+        Set<String> kinds = new HashSet<>();
+        for (Probe write : plan.writes()) {
+            Document object = Document.parse(write.body());
+            comparison
+                    .writeBack(write.path() + "/" + object.name())
+                    .ifPresent(lines -> {
+                        kinds.add(object.kind());
+                        lines.forEach(
+                                line -> differences.add(object.kind() + " written back: " + line));
+                    });
+        }
+        assertThat(kinds).contains("Deployment", "Job", "Pod", "Service");
+        String namespace =
+                REFERENCE
+                        .target()
+                        .send(
+                                "GET",
+                                "/api/v1/namespaces/" + ProbePlan.NAMESPACE,
+                                Map.of("Accept", ProtobufBody.MEDIA_TYPE),
+                                "")
+                        .text();
+        for (String body :
+                List.of(
+                        "",
+                        "k8s",
+                        namespace.substring(0, 60),
+                        namespace.replace("Namespace", "Namespice"))) {
+            differences.addAll(comparison.refuse("/api/v1/namespaces", body));
+        }
+        differences.addAll(comparison.refuse(collection("/api/v1", true, "configmaps"), namespace));
+        differences.forEach(System.out::println);
+        return differences;
     }
 
     /** Prints how many requests each intended difference explains, and returns the others. */

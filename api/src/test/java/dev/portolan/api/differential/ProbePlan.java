@@ -68,6 +68,20 @@ final class ProbePlan {
         String path = collection + "/" + manifest.at("/metadata/name").asText();
         dryRuns.add(Probe.json(kind + " create", "POST", collection + DRY_RUN, manifest));
         dryRuns.add(apply(kind + " apply", path, manifest));
+        if (kind.equals("Deployment")) {
+            String repeated =
+                    manifest.toString()
+                            .replaceFirst("\"image\":", "\"image\":\"first\",\"image\":");
+            List.of("Strict", "Warn", "Ignore")
+                    .forEach(mode ->
+                            dryRuns.add(
+                                    new Probe(
+                                            kind + " create with a repeated field, " + mode,
+                                            "POST",
+                                            collection + DRY_RUN + "&fieldValidation=" + mode,
+                                            "application/json",
+                                            repeated)));
+        }
     }
 
     private void addUpdates(ObjectNode manifest, String collection, List<Mutation> mutations) {

@@ -18,27 +18,6 @@ final class ResponseComparison {
             Set.of("uid", "creationTimestamp", "nodePort", "healthCheckNodePort");
 
     /** The kinds for which kube-apiserver counts no generations. */
-    private static final Set<String> WITHOUT_GENERATION =
-            Set.of(
-                    "Service",
-                    "ConfigMap",
-                    "Secret",
-                    "ServiceAccount",
-                    "Namespace",
-                    "PersistentVolumeClaim",
-                    "PersistentVolume",
-                    "StorageClass",
-                    "Role",
-                    "RoleBinding",
-                    "ClusterRole",
-                    "ClusterRoleBinding",
-                    "Lease",
-                    "LimitRange",
-                    "ResourceClaim",
-                    "ResourceClaimTemplate",
-                    "ResourceQuota",
-                    "HorizontalPodAutoscaler");
-
     private ResponseComparison() {}
 
     /** Returns one line for each difference; none if the responses agree. */
@@ -124,11 +103,12 @@ final class ResponseComparison {
         ObjectNode metadata = object.withObject("/metadata");
         metadata.remove("resourceVersion");
         metadata.path("managedFields").forEach(entry -> ((ObjectNode) entry).remove("time"));
-        if (WITHOUT_GENERATION.contains(kind)) {
-            metadata.remove("generation");
-        }
+
         switch (kind) {
             case "Service" -> maskAllocatedAddress(object.withObject("/spec"));
+            case "HorizontalPodAutoscaler" -> metadata.remove("generation");
+            // Kubernetes' controller adds it a moment later.
+            case "Deployment" -> removeFirstRevision(metadata);
             case "DaemonSet" -> removeTemplateGeneration(metadata);
             case "Job" -> removeGeneratedUid(object);
             case "Pod" -> {
@@ -136,13 +116,26 @@ final class ResponseComparison {
                         .remove(List.of("tolerations", "priority", "preemptionPolicy"));
                 object.withObject("/status").remove("qosClass");
             }
-            case "PersistentVolume", "PersistentVolumeClaim" -> {
+            case "PersistentVolume", "PersistentVolumeClaim", "VolumeAttributesClass" -> {
                 metadata.remove("finalizers");
                 object.withObject("/status").remove("lastPhaseTransitionTime");
             }
             default -> {}
         }
         return object;
+    }
+
+    private static void removeFirstRevision(ObjectNode metadata) {
+        ObjectNode annotations = metadata.withObject("/annotations");
+        annotations.remove("deployment.kubernetes.io/revision");
+        if (annotations.isEmpty()) {
+            for (JsonNode entry : metadata.path("managedFields")) {
+                if (entry.at("/fieldsV1/f:metadata") instanceof ObjectNode owned
+                        && owned.path("f:annotations").isEmpty()) {
+                    owned.remove("f:annotations");
+                }
+            }
+        }
     }
 
     private static void removeTemplateGeneration(ObjectNode metadata) {

@@ -92,6 +92,62 @@ class ApiControllersIT {
     }
 
     @Test
+    void aTerminatingNamespaceDeletesItsPodsFirstAndSaysWhatHoldsIt() {
+        String shop = "/api/v1/namespaces/shop";
+        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        api.expect(
+                200,
+                "root",
+                "PUT",
+                shop + "/finalize",
+                "{'spec': {'finalizers': ['kubernetes', 'example.com/hold']}}");
+        api.expect(200, "root", "PUT", shop, "{'spec': {'finalizers': []}}");
+        api.expect(201, "root", "POST", shop + "/configmaps", "{'metadata': {'name': 'a'}}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                shop + "/pods",
+                "{'metadata': {'name': 'a', "
+                        + HELD
+                        + "}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}");
+
+        assertThat(api.delete(shop, "").json().at("status", "conditions").toString())
+                .contains("SomeFinalizersRemain", "example.com/hold in 1 resource");
+        assertThat(api.get(shop + "/configmaps/a").code()).isEqualTo(200);
+        assertThat(
+                        api.expect(
+                                        403,
+                                        "root",
+                                        "POST",
+                                        shop + "/configmaps",
+                                        "{'metadata': {'name': 'b'}}")
+                                .json()
+                                .items("details", "causes")
+                                .getFirst()
+                                .path("reason")
+                                .asText())
+                .isEqualTo("NamespaceTerminating");
+
+        api.mergePatch(shop + "/pods/a", "{\"metadata\": {\"finalizers\": null}}");
+        until(() -> assertThat(api.get(shop).json().toJson()).contains("ContentRemoved"));
+        api.expect(200, "root", "PUT", shop + "/finalize", "{'spec': {'finalizers': []}}");
+        until(() -> assertThat(api.get(shop).code()).isEqualTo(404));
+    }
+
+    @Test
+    void aPatchOfTheStatusAlsoWritesAnnotations() {
+        String path = "/api/v1/namespaces/default";
+        api.mergePatch(
+                path + "/status",
+                "{\"metadata\": {\"annotations\": {\"a\": \"b\"}, \"finalizers\":"
+                    + " [\"example.com/hold\"]}}");
+
+        assertThat(api.get(path).json().annotations()).containsEntry("a", "b");
+        assertThat(api.get(path).json().has("metadata", "finalizers")).isFalse();
+    }
+
+    @Test
     void aForegroundDeletionWaitsForBlockingDependentsOnly() {
         String owner = create("owner", "");
         create("grandchild", owners(create("child", owners(owner))) + "," + HELD);
@@ -251,6 +307,11 @@ class ApiControllersIT {
                                         CONFIG_MAPS + "/victim",
                                         "{\"metadata\": {" + owners(owner) + "}}")
                                 .text("message"))
+                .contains("can get the object deleted");
+        String mark =
+                "{\"metadata\": {\"annotations\": {\"portolan.dev/translated-from\":"
+                    + " \"FederatedConfigMap t/a\"}}}";
+        assertThat(api.callAs("mallory", "PATCH", CONFIG_MAPS + "/victim", mark).text("message"))
                 .contains("can get the object deleted");
     }
 

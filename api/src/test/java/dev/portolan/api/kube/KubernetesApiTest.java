@@ -19,7 +19,7 @@ class KubernetesApiTest {
                 .matches("[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-.*");
         assertThat(created.text("metadata", "creationTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
         assertThat(created.text("metadata", "namespace")).isEqualTo("default");
-        assertThat(created.text("metadata", "generation")).isEqualTo("1");
+        assertThat(created.text("metadata", "generation")).as("a ConfigMap has none").isEmpty();
         assertThat(created.text("metadata", "resourceVersion")).isEqualTo("2");
     }
 

@@ -99,7 +99,7 @@ class WriteIntegrityTest {
     @Test
     void anApplyOwnsOnlyTheFieldsOfItsSubresource() {
         String service =
-                "{metadata: {labels: {a: #}}, spec: {type: ExternalName, externalName: #}, status:"
+                "{metadata: {labels: {a: b}}, spec: {type: ExternalName, externalName: #}, status:"
                         + " {loadBalancer: {ingress: [{hostname: #}]}}}";
         apply(SERVICE, "owner", service.replace("#", "one"));
 
@@ -109,7 +109,8 @@ class WriteIntegrityTest {
                                 .items("metadata", "managedFields"))
                 .extracting(entry ->
                         entry.path("fieldsV1").propertyStream().map(Map.Entry::getKey).toList())
-                .containsExactly(List.of("f:metadata", "f:spec"), List.of("f:status"));
+                .containsExactly(
+                        List.of("f:metadata", "f:spec"), List.of("f:metadata", "f:status"));
     }
 
     @ParameterizedTest

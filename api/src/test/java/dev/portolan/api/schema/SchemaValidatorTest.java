@@ -38,8 +38,7 @@ class SchemaValidatorTest {
         assertThat(report.unknownFields())
                 .containsExactlyInAnyOrder(
                         "metadata.lables", "spec.clusterz", "spec.resourceSelectors[0].nam");
-        assertThat(report.strictError())
-                .startsWith("strict decoding error: unknown field \"metadata.lables\", ");
+        assertThat(report.warnings()).startsWith("unknown field \"metadata.lables\"");
         assertThat(report.problems()).isEmpty();
     }
 

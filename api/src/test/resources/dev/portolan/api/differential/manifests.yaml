@@ -471,3 +471,21 @@ apiVersion: v1
 kind: LimitRange
 metadata: {name: shop}
 spec: {limits: [{type: Container, min: {cpu: 10m}, max: {cpu: "2"}, default: {cpu: "1"}, defaultRequest: {cpu: 100m}}]}
+---
+apiVersion: v1
+kind: PodTemplate
+metadata: {name: differential}
+template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "nginx:1"}]}}
+---
+apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: {name: differential}
+handler: runsc
+overhead: {podFixed: {cpu: 100m}}
+scheduling: {nodeSelector: {sandbox: "true"}}
+---
+apiVersion: storage.k8s.io/v1
+kind: VolumeAttributesClass
+metadata: {name: differential}
+driverName: csi.example.com
+parameters: {iops: "3000"}

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -63,7 +62,7 @@ public final class AdoptCommand implements Callable<Integer> {
         try (var control = server.connect()) {
             var registry = new MemberRegistry(control);
             MemberCluster member = registry.require(from);
-            try (ClusterClient cluster = open(registry, member)) {
+            try (ClusterClient cluster = access.open(registry, member)) {
                 AdoptionPlan plan = new NamespaceSurvey(control, cluster, member, namespace).run();
                 var adoption =
                         new NamespaceAdoption(
@@ -93,21 +92,6 @@ public final class AdoptCommand implements Callable<Integer> {
                     "NAMESPACE: \"" + namespaceName + "\" is not the name of a namespace");
         }
         return Namespace.of(namespaceName);
-    }
-
-    /** A user who may read the member's Secret has its rights already. */
-    private ClusterClient open(MemberRegistry registry, MemberCluster member) {
-        String advice = "give your own access to " + from + " with --member-kubeconfig";
-        Optional<ClusterClient> own = access.open(from);
-        try {
-            return own.or(() -> registry.open(member))
-                    .orElseThrow(() ->
-                            new ClientException(
-                                    "the control cluster has no credentials that this command can"
-                                            + " use"));
-        } catch (ClientException e) {
-            throw new ClientException(e.reason(), e.getMessage() + "; " + advice);
-        }
     }
 
     private void print(AdoptionPlan plan, Namespace namespace) {

@@ -1,7 +1,10 @@
 package dev.portolan.cli.command;
 
+import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.join.ClusterClient;
+import dev.portolan.cli.join.MemberRegistry;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
 
 import picocli.CommandLine.Option;
 
@@ -30,5 +33,27 @@ final class MemberAccessOptions {
     /** Returns a client for the caller to close; empty if no kubeconfig is given. */
     Optional<ClusterClient> open(ClusterName member) {
         return file.map(path -> ClusterClient.fromKubeconfig(member, path, context));
+    }
+
+    /**
+     * Falls back to the control cluster's credentials. A user who may read the member's Secret has
+     * its rights already.
+     */
+    ClusterClient open(MemberRegistry registry, MemberCluster member) {
+        Optional<ClusterClient> own = open(member.name());
+        try {
+            return own.or(() -> registry.open(member))
+                    .orElseThrow(() ->
+                            new ClientException(
+                                    "the control cluster has no credentials that this command can"
+                                        + " use"));
+        } catch (ClientException e) {
+            throw new ClientException(
+                    e.reason(),
+                    e.getMessage()
+                            + "; give your own access to "
+                            + member.name()
+                            + " with --member-kubeconfig");
+        }
     }
 }

@@ -99,7 +99,12 @@ public record Authorities(MemberRegistry registry) {
                 generation,
                 signer.getNotAfter().toInstant(),
                 nodes.nodes().values().stream().anyMatch(node -> node.trusted().size() > 1),
-                Stream.concat(nodes.lacking(signer).stream().map(node -> "node " + node), agents)
+                Stream.concat(
+                                Stream.concat(
+                                                nodes.lacking(signer).stream(),
+                                                nodes.refusing().stream())
+                                        .map(node -> "node " + node),
+                                agents)
                         .toList());
     }
 

@@ -1,16 +1,12 @@
 package dev.portolan.cli.join;
 
 import dev.portolan.cli.client.ClientException;
-
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import dev.portolan.model.workload.NewerField;
 
 /** The versions of Kubernetes that can join. */
 final class MemberVersion {
     /** The first with stable server-side apply, and with a surge for DaemonSets by default. */
     private static final int OLDEST_MINOR = 22;
-
-    private static final Pattern VERSION = Pattern.compile("v1\\.(\\d{1,4})\\b");
 
     private MemberVersion() {}
 
@@ -20,8 +16,7 @@ final class MemberVersion {
      * @param gitVersion as the API server reports it, such as {@code v1.30.2-eks-1552ad0}
      */
     static void requireSupported(String server, String gitVersion) {
-        Matcher matcher = VERSION.matcher(gitVersion);
-        if (matcher.lookingAt() && Integer.parseInt(matcher.group(1)) < OLDEST_MINOR) {
+        if (NewerField.minorOf(gitVersion).orElse(OLDEST_MINOR) < OLDEST_MINOR) {
             throw new ClientException(
                     "%s runs Kubernetes %s, and a member needs 1.%d or newer; upgrade it first"
                             .formatted(server, gitVersion, OLDEST_MINOR));

@@ -36,19 +36,23 @@ import java.util.function.Supplier;
 record CertificateReporter(
         ControlNode control,
         CertificateAuthority authority,
+        ReloadLoop pki,
         Supplier<Map<String, Instant>> expiries)
         implements Reconciler<ResourceKey> {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     static Controller<ResourceKey> of(
-            ControlNode control, CertificateAuthority authority, PortolanConfig config) {
+            ControlNode control,
+            CertificateAuthority authority,
+            ReloadLoop pki,
+            PortolanConfig config) {
         Supplier<Map<String, Instant>> expiries =
                 Suppliers.memoizeWithExpiration(
                         () -> CertificateMetrics.expiries(config), Duration.ofSeconds(20));
         return Controller.of(
                         "node-certificates",
                         Controller.Concurrency.PER_KEY,
-                        _ -> new CertificateReporter(control, authority, expiries))
+                        _ -> new CertificateReporter(control, authority, pki, expiries))
                 .withMaxBackoff(INTERVAL);
     }
 
@@ -77,7 +81,9 @@ record CertificateReporter(
                                         "ConfigMap",
                                         key,
                                         control.options().clock().instant()));
-        var report = new NodeCertificates.Report(authority.certificatePem(), expiries.get());
+        var report =
+                new NodeCertificates.Report(
+                        authority.certificatePem(), expiries.get(), pki.failure());
         Document after =
                 before.edit(root -> {
                     ObjectNode data =

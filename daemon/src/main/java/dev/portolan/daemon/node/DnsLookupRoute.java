@@ -66,7 +66,7 @@ import java.util.stream.Stream;
  * <p>The query passes the real Corefile under the client's address. That address is the caller's
  * choice, so only existing names that the caller may read are looked up, and only where the
  * Corefile serves them from the service catalog. Other names could fall through to {@code forward},
- * or pass an {@code acl}.
+ * or pass an {@code acl}. For the same reason, no alias is followed.
  *
  * <p>Addresses map to members by their networks. So only a caller who may list MemberClusters can
  * choose an address, or see the one that stands for a member.
@@ -230,7 +230,7 @@ final class DnsLookupRoute {
         try {
             for (InProcessResponder responder : responders) {
                 if (responses.stream().allMatch(DnsLookupRoute::isRefused)) {
-                    responder.answer(
+                    responder.answerWithoutLookups(
                             query,
                             source,
                             DnsTransport.TCP,

@@ -56,7 +56,7 @@ record NodeCore(
         InstantSource clock = environment.clock();
         DataDirectory.check(config);
         CertificateAuthority authority = PkiDirectory.loadOrCreate(config, clock);
-        lifecycle.add("api.pki", PkiDirectory.follow(config, authority));
+        ReloadLoop pki = lifecycle.add("api.pki", PkiDirectory.follow(config, authority));
         ControlNode control =
                 lifecycle.add(
                         "control",
@@ -74,7 +74,8 @@ record NodeCore(
                         Stream.of(
                                         control.keyRotation().map(KeyRotationController::of),
                                         Optional.of(
-                                                CertificateReporter.of(control, authority, config)),
+                                                CertificateReporter.of(
+                                                        control, authority, pki, config)),
                                         VaultWiring.probe(config, telemetry.registry()))
                                 .flatMap(Optional::stream)
                                 .toList()));

@@ -5,6 +5,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A background thread that rereads files at an interval. Polling also detects the symlink swaps by
@@ -22,6 +23,9 @@ public final class ReloadLoop implements AutoCloseable {
 
     private final Thread thread;
 
+    // written by the loop
+    private volatile Optional<String> failure = Optional.empty();
+
     /**
      * Starts the loop.
      *
@@ -31,20 +35,25 @@ public final class ReloadLoop implements AutoCloseable {
         thread = Thread.ofVirtual().name("reload-" + setting).start(() -> run(setting, reload));
     }
 
-    private static void run(String setting, Reload reload) {
-        String lastFailure = "";
+    /** Returns the reason for which the last reload has failed, if it has. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    private void run(String setting, Reload reload) {
         while (true) {
             try {
                 Thread.sleep(INTERVAL);
                 reload.run();
-                lastFailure = "";
+                failure = Optional.empty();
             } catch (InterruptedException e) {
                 return;
             } catch (IOException | RuntimeException e) {
-                if (!e.toString().equals(lastFailure)) {
+                var reason = Optional.of(String.valueOf(e.getMessage()));
+                if (!reason.equals(failure)) {
                     LOG.warn("event=reload-failed setting={} reason=\"{}\"", setting, e.toString());
                 }
-                lastFailure = e.toString();
+                failure = reason;
             }
         }
     }

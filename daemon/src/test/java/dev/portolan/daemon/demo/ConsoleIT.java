@@ -281,6 +281,32 @@ class ConsoleIT {
                 tenant.send("GET", "/portolan/v1/dns?name=absent.example.org", "", "");
         assertThat(hidden.body().toJson())
                 .isEqualTo(absent.body().toJson().replace("absent", "hidden"));
+
+        String alias =
+                """
+                apiVersion: externaldns.k8s.io/v1alpha1
+                kind: DNSEndpoint
+                metadata: {name: alias, namespace: boutique}
+                spec: {endpoints: [{dnsName: x.example.org, recordType: DNAME, targets: [clusterset.local]}]}
+                ---
+                apiVersion: portolan.dev/v1alpha1
+                kind: GlobalName
+                metadata: {name: below, namespace: boutique}
+                spec: {hostname: frontend.boutique.svc.x.example.org, service: frontend}
+                """;
+        KubectlApply.read("alias", alias).forEach(new KubectlApply(demo.client())::apply);
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() ->
+                        assertThat(
+                                        tenant.send(
+                                                        "GET",
+                                                        "/portolan/v1/dns?name=frontend.boutique.svc.x.example.org",
+                                                        "",
+                                                        "")
+                                                .body()
+                                                .items("records"))
+                                .map(record -> record.path("type").asText())
+                                .containsExactly("DNAME", "CNAME"));
     }
 
     private static void runInBrowser(String file) throws Exception {

@@ -82,7 +82,16 @@ class FederatedViewIT {
             assertThat(federation.run("top", "pods"))
                     .containsPattern("web-\\S+\\.gcp-london +25m +32Mi");
             assertThat(federation.run("top", "nodes")).contains(".aws-frankfurt", ".gcp-london");
-            assertThat(federation.run("get", "replicasets")).contains(".aws-frankfurt", "<none>");
+            String revision =
+                    federation.run("get", "replicasets", "-o=jsonpath={.items[*].metadata.uid}");
+            assertThat(
+                            federation
+                                    .run(
+                                            "get",
+                                            "pods",
+                                            "-o=jsonpath={.items[*].metadata.ownerReferences[0].uid}")
+                                    .split(" ", -1))
+                    .containsOnly(revision);
             assertThat(
                             federation
                                     .run("rollout", "history", "deployment/web")
@@ -92,7 +101,9 @@ class FederatedViewIT {
 
             String pod =
                     federation.run("get", "pods", "-o", "name").lines().findFirst().orElseThrow();
-            assertThat(federation.kubectl().run("label", pod, "a=b").err()).contains("read-only");
+            federation.run("label", pod, "a=b");
+            assertThat(federation.run("get", "pods", "-l=a=b", "-o=name"))
+                    .isEqualToIgnoringWhitespace(pod);
             Path policy = Files.writeString(home.resolve("policy.yaml"), PROTECT_PODS);
             federation.run("apply", "-f", policy.toString());
             assertThat(federation.kubectl().run("exec", pod, "--", "sh").err())

@@ -384,8 +384,12 @@ class RevocationIT {
             copyAuthorityTo(a, 1);
             copyAuthorityTo(b, 1);
             awaitEnd(watch);
-            assertThatThrownBy(() -> a.node().authority().update(first))
-                    .hasMessageContaining("retired key");
+            new AuthorityFiles(a.directory().resolve("pki")).write(first);
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(a.runAsAdmin("authority", "status").output())
+                                    .contains("node a (ca.crt would bring a retired key back"));
+            copyAuthorityTo(a, 1);
             assertThat(status(a, oldToken)).isEqualTo(401);
             assertThat(status(a, newToken)).isEqualTo(200);
             assertThat(status(a, resumable)).as("a resumed TLS session").isEqualTo(401);

@@ -227,7 +227,7 @@ class MemberViewPortsIT {
                                             "size=large",
                                             next,
                                             500,
-                                            true));
+                                            _ -> true));
             sizes.add(page.items().size());
             next = page.next();
         } while (!next.isEmpty());
@@ -239,7 +239,7 @@ class MemberViewPortsIT {
     void aMemberWhosePageBreaksDoesNotCountAsDown() {
         var all =
                 new MemberObjectSource.PageRequest(
-                        ResourceType.PODS, Namespace.of("broken"), "", "", 500, false);
+                        ResourceType.PODS, Namespace.of("broken"), "", "", 500, _ -> false);
 
         assertThatThrownBy(() -> ports.objects().list(EDGE, all))
                 .isInstanceOfSatisfying(
@@ -259,7 +259,12 @@ class MemberViewPortsIT {
                         ports.streams()
                                 .open(
                                         new PodStreams.Request(
-                                                EDGE, pod("web"), "log", Map.of(), Map.of())))
+                                                EDGE,
+                                                pod("web"),
+                                                "log",
+                                                Map.of(),
+                                                Map.of(),
+                                                Optional.empty())))
                 .hasMessageContaining("run `portolan join` for it again");
     }
 
@@ -273,7 +278,8 @@ class MemberViewPortsIT {
                                                 pod("web"),
                                                 "exec",
                                                 Map.of(),
-                                                Map.of("Upgrade", List.of("SPDY/3.1")))))
+                                                Map.of("Upgrade", List.of("SPDY/3.1")),
+                                                Optional.empty())))
                 .isInstanceOf(MemberException.class)
                 .hasMessageContaining("HTTP 200");
     }

@@ -158,6 +158,7 @@ public final class StreamedResponse implements MemberStream {
         }
     }
 
+    @Override
     public int status() {
         return head.join().response().statusCode();
     }

@@ -85,14 +85,18 @@ public final class StreamingClient implements AutoCloseable {
      *
      * @param upgradeHeaders the headers of a protocol upgrade; empty for none
      */
-    public StreamedResponse openStream(String path, Map<String, List<String>> upgradeHeaders)
+    public StreamedResponse openStream(
+            String method, String path, Map<String, List<String>> headers, byte[] body)
             throws InterruptedException {
-        RequestOptions options = options("GET", path, upgradeHeaders);
-        return upgradeHeaders.isEmpty()
+        RequestOptions options = options(method, path, headers);
+        return !headers.containsKey("Upgrade")
                 ? exchange(
                         HttpVersion.HTTP_1_1,
                         options.putHeader("Connection", "close"),
-                        HttpClientRequest::send)
+                        request ->
+                                body.length == 0
+                                        ? request.send()
+                                        : request.send(Buffer.buffer(body)))
                 : exchange(
                         HttpVersion.HTTP_1_1,
                         options.putHeader("Connection", "Upgrade"),

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 final class MemberObjectReader implements MemberObjectSource {
     private static final int PAGE_SIZE = 500;
 
+    /** Portolan's own field manager would let a user's pod pass for a copy. */
+    private static final String USER_MANAGER = "portolan-user";
+
     /** The memory of a page that a request holds. It has room for the largest object. */
     private static final long MAX_PAGE_BYTES = 8 << 20;
 
@@ -38,6 +41,16 @@ final class MemberObjectReader implements MemberObjectSource {
     private static final Map<ResourceType, ApiCatalog.Resource> RESOURCES =
             Stream.of(
                             new ApiCatalog.Resource(ResourceType.PODS, "v1", "Pod", true),
+                            new ApiCatalog.Resource(ResourceType.JOBS, "v1", "Job", true),
+                            new ApiCatalog.Resource(
+                                    ResourceType.STATEFUL_SETS, "v1", "StatefulSet", true),
+                            new ApiCatalog.Resource(
+                                    ResourceType.DAEMON_SETS, "v1", "DaemonSet", true),
+                            new ApiCatalog.Resource(
+                                    ResourceType.REPLICATION_CONTROLLERS,
+                                    "v1",
+                                    "ReplicationController",
+                                    true),
                             new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
                             new ApiCatalog.Resource(ResourceType.EVENTS, "v1", "Event", true),
                             new ApiCatalog.Resource(
@@ -67,7 +80,7 @@ final class MemberObjectReader implements MemberObjectSource {
         var owners = new OwnerChains(link, Optional.of(namespace));
         String path = resource(type).path(namespace.name(), "");
         JsonResponse.ObjectConsumer objects =
-                object -> listener.onObject(resolve(member, type, object, owners));
+                object -> listener.onObject(owners.resolve(resource(type).withKind(object)));
         String resourceVersion = listAll(link, path, listener, objects);
         listener.onListed();
         String query = "?watch=true&timeoutSeconds=" + WATCH_DURATION.toSeconds();
@@ -184,10 +197,9 @@ final class MemberObjectReader implements MemberObjectSource {
         List<MemberObject> objects = new ArrayList<>();
         for (Document item : items) {
             objects.add(
-                    new MemberObject(
-                            link.member(),
-                            item,
-                            request.findsTemplates() ? owners.templateOf(item) : Optional.empty()));
+                    request.findsTemplatesIn().test(item.namespace())
+                            ? owners.resolve(item)
+                            : new MemberObject(link.member(), item, Optional.empty()));
         }
         return objects;
     }
@@ -205,7 +217,8 @@ final class MemberObjectReader implements MemberObjectSource {
             link.requireSuccess(response);
             var owners = new OwnerChains(link, Optional.empty());
             return Optional.of(
-                    resolve(member, key.type(), response.document().mutableCopy(), owners));
+                    owners.resolve(
+                            resource(key.type()).withKind(response.document().mutableCopy())));
         }
     }
 
@@ -234,15 +247,10 @@ final class MemberObjectReader implements MemberObjectSource {
         String path =
                 path(key)
                         + (subresource.isEmpty() ? "" : "/" + subresource)
-                        + (dryRun ? "?dryRun=All" : "");
+                        + "?fieldManager="
+                        + USER_MANAGER
+                        + (dryRun ? "&dryRun=All" : "");
         return links.to(member).write("PATCH", path, "application/merge-patch+json", patch);
-    }
-
-    private static MemberObject resolve(
-            ClusterName member, ResourceType type, ObjectNode object, OwnerChains owners)
-            throws InterruptedException {
-        Document content = resource(type).withKind(object);
-        return new MemberObject(member, content, owners.templateOf(content));
     }
 
     static String path(ResourceKey key) {

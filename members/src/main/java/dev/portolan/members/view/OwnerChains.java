@@ -7,6 +7,8 @@ import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.view.MemberObject;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.Collections;
@@ -83,6 +85,7 @@ final class OwnerChains {
             String created,
             boolean isCopy,
             boolean isAdopted,
+            long rolloutRevision,
             Optional<Reference> controller) {}
 
     private final MemberLink link;
@@ -97,6 +100,19 @@ final class OwnerChains {
     OwnerChains(MemberLink link, Optional<Namespace> listedNamespace) {
         this.link = link;
         this.listedNamespace = listedNamespace;
+    }
+
+    MemberObject resolve(Document object) throws InterruptedException {
+        Optional<WorkloadRef> template = templateOf(object);
+        long revision =
+                ObjectFields.managingOwner(object)
+                        .flatMap(owner ->
+                                byUid.getOrDefault(
+                                        cacheKey(object.namespace(), owner.path("uid").asText()),
+                                        Optional.empty()))
+                        .map(Facts::rolloutRevision)
+                        .orElse(1L);
+        return new MemberObject(link.member(), object, template, revision);
     }
 
     /** Returns the template behind an object or, for an event, behind the involved object. */
@@ -160,6 +176,7 @@ final class OwnerChains {
                 object.text("metadata", "creationTimestamp"),
                 isCopy,
                 controller.filter(owner -> isAdopted(object, owner)).isPresent(),
+                object.at("metadata", "annotations", RolloutHistory.REVISION).asLong(1),
                 controller);
     }
 

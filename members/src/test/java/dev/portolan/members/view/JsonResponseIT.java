@@ -29,7 +29,10 @@ class JsonResponseIT {
                         .await()
                         .actualPort();
         try (var client = LoopbackClients.streaming(vertx, member, port);
-                var response = new JsonResponse(member, client.openStream("convert", Map.of()))) {
+                var response =
+                        new JsonResponse(
+                                member,
+                                client.openStream("GET", "convert", Map.of(), new byte[0]))) {
             assertThatThrownBy(() -> response.document(Duration.ofMillis(200)))
                     .hasMessageContaining("too slowly");
         } finally {

@@ -35,8 +35,10 @@ public record NodeCertificates(SortedMap<String, Report> nodes) {
      *
      * @param authorities the control cluster's {@link Authority#trustedPem}
      * @param expiries the expiry of each certificate file, by the setting that names it
+     * @param refusal the reason for which the node does not use the files that it has now
      */
-    public record Report(String authorities, Map<String, Instant> expiries) {
+    public record Report(
+            String authorities, Map<String, Instant> expiries, Optional<String> refusal) {
         public Report {
             var _ = Pem.parseCertificates("authorities", authorities);
             expiries = ImmutableSortedMap.copyOf(expiries);
@@ -87,6 +89,18 @@ public record NodeCertificates(SortedMap<String, Report> nodes) {
     /** Returns the generation that all nodes have reached. */
     public int generation() {
         return nodes.values().stream().mapToInt(Report::generation).min().orElse(1);
+    }
+
+    /** Returns each node that refuses its files, with the reason in parentheses. */
+    public List<String> refusing() {
+        return nodes.entrySet().stream()
+                .flatMap(node ->
+                        node
+                                .getValue()
+                                .refusal()
+                                .map(reason -> node.getKey() + " (" + reason + ")")
+                                .stream())
+                .toList();
     }
 
     /** Returns the nodes that do not trust an authority's key. */

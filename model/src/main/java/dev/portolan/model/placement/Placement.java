@@ -500,4 +500,26 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 .filter(key -> CONFIGURATION_TYPES.contains(key.type()))
                 .toList();
     }
+
+    /**
+     * Returns the members to which the Placements of its namespace send a Service, by itself or
+     * with a workload.
+     */
+    public static Stream<ClusterName> membersGiven(ResourceKey service, List<Document> placements) {
+        return placements.stream()
+                .map(placement -> read(placement).spec())
+                .flatMap(spec -> {
+                    boolean isPlaced =
+                            spec.workload().equals(new Target("v1", "Service", service.name()));
+                    List<Dependency> uses =
+                            spec.dependencies().stream()
+                                    .filter(dependency ->
+                                            dependency.key(service.namespace()).equals(service))
+                                    .toList();
+                    return spec.clusters().stream()
+                            .map(ClusterReplicas::cluster)
+                            .filter(member ->
+                                    isPlaced || uses.stream().anyMatch(use -> use.goesTo(member)));
+                });
+    }
 }

@@ -12,5 +12,14 @@ import java.util.Optional;
  * @param template the template whose copy is this object or, through controllers, created it; empty
  *     if the federation does not manage the object. For an event, this refers to the involved
  *     object.
+ * @param rolloutRevision the number of the template's revision that the object's controller runs
  */
-public record MemberObject(ClusterName member, Document content, Optional<WorkloadRef> template) {}
+public record MemberObject(
+        ClusterName member,
+        Document content,
+        Optional<WorkloadRef> template,
+        long rolloutRevision) {
+    public MemberObject(ClusterName member, Document content, Optional<WorkloadRef> template) {
+        this(member, content, template, 1);
+    }
+}

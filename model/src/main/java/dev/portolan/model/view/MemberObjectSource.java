@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The source of members' objects, on any control node. Thread-safe. Calls block, and throw {@link
@@ -60,7 +61,8 @@ public interface MemberObjectSource {
      * A request for one page.
      *
      * @param after the member's token from the previous page; empty for the first
-     * @param findsTemplates whether to follow the objects' owners, which takes further requests
+     * @param findsTemplatesIn the namespaces in which to follow the objects' owners, which takes
+     *     further requests
      */
     record PageRequest(
             ResourceType type,
@@ -68,7 +70,7 @@ public interface MemberObjectSource {
             String labelSelector,
             String after,
             int limit,
-            boolean findsTemplates) {}
+            Predicate<Namespace> findsTemplatesIn) {}
 
     /**
      * One page of a member's collection.

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
  * close.
  */
 public interface MemberStream extends AutoCloseable {
+    int status();
+
     /** Returns the values of a response header. */
     List<String> header(String name);
 

@@ -6,8 +6,9 @@ import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** The log, exec, attach and port-forward streams of members' pods. Thread-safe. */
+/** The log, exec, attach, port-forward and proxy streams of members' pods. Thread-safe. */
 @FunctionalInterface
 public interface PodStreams {
     /**
@@ -29,10 +30,28 @@ public interface PodStreams {
             ResourceKey pod,
             String subresource,
             Map<String, List<String>> query,
-            Map<String, List<String>> upgradeHeaders) {
+            Map<String, List<String>> upgradeHeaders,
+            Optional<ProxyCall> proxy) {
         public Request {
             query = Map.copyOf(query);
             upgradeHeaders = Map.copyOf(upgradeHeaders);
         }
     }
+
+    /**
+     * An HTTP request to a pod's port.
+     *
+     * @param scheme empty for http
+     * @param port a number; empty for the pod's first port
+     * @param path decoded, with its leading slash
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared; the array avoids a copy.
+    record ProxyCall(
+            String scheme,
+            String port,
+            String method,
+            String path,
+            String accept,
+            String contentType,
+            byte[] body) {}
 }

@@ -51,7 +51,7 @@ public record VolumeBackup(String name, Status status) {
      * The place and the content.
      *
      * @param group the volume group, as {@link GroupName#toString()} formats it
-     * @param points the backups, newest first
+     * @param points the backups, newest first; empty while expired ones are being deleted
      * @param orphanedSince the time at which the application was first found to be gone
      */
     public record Status(

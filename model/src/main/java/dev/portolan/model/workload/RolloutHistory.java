@@ -1,5 +1,6 @@
 package dev.portolan.model.workload;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
@@ -24,6 +25,11 @@ public final class RolloutHistory {
     public static final String LABEL = "portolan.dev/rollout-history";
 
     private RolloutHistory() {}
+
+    /** Returns the number of a stored Deployment's current revision. */
+    public static long numberOfDeployment(Document deployment) {
+        return deployment.at("metadata", "annotations", DEPLOYMENT_REVISION).asLong(1);
+    }
 
     /** Returns true if the object records a revision, and so is not a template. */
     public static boolean isEntry(StoredObject object) {

@@ -21,6 +21,8 @@ public enum ApplyTier {
                     "customresourcedefinitions",
                     "storageclasses",
                     "csidrivers",
+                    "runtimeclasses",
+                    "volumeattributesclasses",
                     "deviceclasses",
                     "priorityclasses");
 

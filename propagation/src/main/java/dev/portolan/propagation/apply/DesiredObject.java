@@ -17,6 +17,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.PodTemplatePaths;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadInterpreter;
 
@@ -251,6 +252,12 @@ public record DesiredObject(
                     .put(ManagedMetadata.REVISION, template.revision().toString());
             if (!uid.isEmpty()) {
                 root.withObject("/metadata/annotations").put(ManagedMetadata.TEMPLATE_UID, uid);
+            }
+            // The member's ReplicaSet inherits the number, which ties its pods to the revision.
+            long rollout = RolloutHistory.numberOfDeployment(template.content());
+            if (rollout > 1) {
+                root.withObject("/metadata/annotations")
+                        .put(RolloutHistory.REVISION, Long.toString(rollout));
             }
         });
     }

@@ -8,6 +8,7 @@ import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,10 @@ public final class DriftDetector {
      * a status update raises the template's revision.
      */
     private static final Set<String> IGNORED_PATHS =
-            Set.of("apiVersion", "metadata.annotations." + ManagedMetadata.REVISION);
+            Set.of(
+                    "apiVersion",
+                    "metadata.annotations." + ManagedMetadata.REVISION,
+                    "metadata.annotations." + RolloutHistory.REVISION);
 
     private final Set<String> paths = new TreeSet<>();
     private final BiPredicate<JsonNode, JsonNode> isRelevant;

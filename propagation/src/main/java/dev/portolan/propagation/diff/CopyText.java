@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class CopyText {
                     .remove(
                             List.of(
                                     ManagedMetadata.REVISION,
+                                    RolloutHistory.REVISION,
                                     ManagedMetadata.TEMPLATE_UID,
                                     ManagedMetadata.CONTENT_DIGEST,
                                     ManagedMetadata.SHARE));

@@ -102,11 +102,12 @@ record FederatedBudget(
     }
 
     /**
-     * Returns the template with its new status; empty if that is unchanged, or no member has
-     * reported one yet.
+     * Returns the template with its new status; empty if that is unchanged, or the members that
+     * should report one have not yet.
      */
     Optional<Document> withStatus(Instant now) {
         if (!template.has("status", "conditions")
+                && !(copies.isEmpty() && uncounted.isEmpty())
                 && copies.stream().noneMatch(copy -> copy.live().has("status", "conditions"))) {
             return Optional.empty();
         }

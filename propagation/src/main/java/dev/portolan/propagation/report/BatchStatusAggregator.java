@@ -27,6 +27,11 @@ import java.util.TreeMap;
  * is final, even if the copies, members or policy are removed. Pure.
  */
 final class BatchStatusAggregator {
+    /** The conditions that precede the final ones, while the last pods stop (KEP-3998). */
+    private static final String FAILURE_TARGET = "FailureTarget";
+
+    private static final String SUCCESS_CRITERIA_MET = "SuccessCriteriaMet";
+
     private BatchStatusAggregator() {}
 
     static void aggregateJob(StatusAggregationInput input, ObjectNode status) {
@@ -39,7 +44,19 @@ final class BatchStatusAggregator {
         putSuspended(input, status, copies.values());
         Map<String, JobOutcome> results = results(input, copies);
         if (isFinished(input, copies.keySet(), results.keySet())) {
-            putResult(status, results, input.now());
+            putResult(status, results, copies.values(), input.now());
+        } else {
+            copies.forEach((member, copy) ->
+                    ObjectFields.condition(copy, FAILURE_TARGET)
+                            .filter(_ -> input.desired().shares().containsKey(member))
+                            .ifPresent(target ->
+                                    Condition.of(
+                                                    FAILURE_TARGET,
+                                                    true,
+                                                    target.path("reason").asText(),
+                                                    member + ": " + target.path("message").asText(),
+                                                    input.now())
+                                            .putInto(status)));
         }
         results.forEach(
                 (member, result) -> result.toMemberCondition(member, input.now()).putInto(status));
@@ -73,14 +90,24 @@ final class BatchStatusAggregator {
                     .ifPresent(time -> status.put(field, time));
         }
         status.remove("active");
-        copies.forEach(copy ->
-                copy.items("status", "active")
-                        .forEach(job -> status.withArrayProperty("active").add(job)));
+        // The federated view shows a run as NAME.MEMBER.
+        input.copies()
+                .forEach((member, copy) ->
+                        copy.items("status", "active")
+                                .forEach(job ->
+                                        status.withArrayProperty("active")
+                                                .addObject()
+                                                .<ObjectNode>setAll((ObjectNode) job)
+                                                .put(
+                                                        "name",
+                                                        job.path("name").asText() + "." + member)));
     }
 
     private static void putProgress(ObjectNode status, Collection<Document> copies) {
-        for (String field : List.of("active", "ready", "terminating")) {
-            putCount(status, field, sum(copies, field));
+        putCount(status, "active", sum(copies, "active"));
+        if (!copies.isEmpty() || status.has("ready")) {
+            status.put("ready", sum(copies, "ready"))
+                    .put("terminating", sum(copies, "terminating"));
         }
         for (String field : List.of("succeeded", "failed")) {
             putCount(status, field, Math.max(status.path(field).asInt(), sum(copies, field)));
@@ -134,20 +161,36 @@ final class BatchStatusAggregator {
         return input.syncedView(member).isPresent() && !started.contains(member);
     }
 
-    private static void putResult(ObjectNode status, Map<String, JobOutcome> results, Instant now) {
-        status.remove(List.of("active", "ready", "terminating"));
+    private static void putResult(
+            ObjectNode status,
+            Map<String, JobOutcome> results,
+            Collection<Document> copies,
+            Instant now) {
+        status.put("ready", 0).put("terminating", 0).remove("active");
         for (Map.Entry<String, JobOutcome> result : results.entrySet()) {
             JobOutcome outcome = result.getValue();
             if (outcome.failed()) {
                 String message = result.getKey() + ": " + outcome.message();
-                Condition.of(JobOutcome.FAILED, true, outcome.reason(), message, now)
-                        .putInto(status);
+                List.of(FAILURE_TARGET, JobOutcome.FAILED)
+                        .forEach(type ->
+                                Condition.of(type, true, outcome.reason(), message, now)
+                                        .putInto(status));
                 return;
             }
         }
+        // The copy that was about to fail has been replaced by one in another member.
+        status.withArrayProperty("conditions")
+                .removeIf(condition -> condition.path("type").asText().equals(FAILURE_TARGET));
         status.put("completionTime", now.toString());
         String message = "completed in " + MessageText.list(results.keySet());
-        Condition.of(JobOutcome.COMPLETE, true, "CompletionsReached", message, now).putInto(status);
+        String reason =
+                copies.stream()
+                                .flatMap(copy -> JobOutcome.of(copy).stream())
+                                .anyMatch(outcome -> outcome.reason().equals("SuccessPolicy"))
+                        ? "SuccessPolicy"
+                        : "CompletionsReached";
+        List.of(SUCCESS_CRITERIA_MET, JobOutcome.COMPLETE)
+                .forEach(type -> Condition.of(type, true, reason, message, now).putInto(status));
     }
 
     private static int sum(Collection<Document> copies, String field) {

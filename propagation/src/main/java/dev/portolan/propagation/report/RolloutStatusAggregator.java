@@ -88,8 +88,6 @@ final class RolloutStatusAggregator {
         if (rollout.isObservedByAllMembers() && input.staged().isEmpty()) {
             putRevisions(List.copyOf(input.placedCopies().values()), status);
         }
-        // One member's duplicated replicas can satisfy kubectl, so only observedGeneration can show
-        // that an update is in progress.
         if (complete) {
             rollout.capReplicas(status);
             // Helm 3 waits until exactly spec.replicas are ready.
@@ -97,8 +95,30 @@ final class RolloutStatusAggregator {
                     status,
                     "readyReplicas",
                     Math.min(rollout.sum(WorkloadReport::ready), status.path("replicas").asInt()));
+        }
+        if (complete || (input.staged().isEmpty() && rollout.showShortfall(status, isUpdated))) {
             rollout.advanceObservedGeneration(status);
         }
+    }
+
+    /**
+     * Keeps the count of an unfinished StatefulSet below what kubectl waits for, which duplicated
+     * replicas could reach early. Returns false if no count can be that low.
+     */
+    private boolean showShortfall(ObjectNode status, boolean isUpdated) {
+        String field = isUpdated ? "readyReplicas" : "updatedReplicas";
+        int awaited =
+                input.template().at("spec", "replicas").asInt(1)
+                        - (isUpdated ? 0 : StatefulSetOrdinals.partition(input.template()));
+        if (awaited > 0) {
+            putCount(status, field, Math.min(status.path(field).asInt(), awaited - 1));
+        }
+        // Without a partition, kubectl ignores updatedReplicas.
+        return awaited > 0
+                && (isUpdated
+                        || !input.template().has("spec", "updateStrategy", "type")
+                        || input.template().has("spec", "updateStrategy", "rollingUpdate")
+                        || !status.path("currentRevision").equals(status.path("updateRevision")));
     }
 
     private static boolean isUpdatedToPartition(Document copy) {

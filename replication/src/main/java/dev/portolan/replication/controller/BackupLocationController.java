@@ -1,7 +1,6 @@
 package dev.portolan.replication.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
@@ -65,7 +64,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -179,7 +177,11 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         return stored.map(this::reconcileLocation)
                 .orElseGet(() ->
                         ReconcileResult.write(
-                                changes(key.name(), byLocation.get(key.name()), Map.of())));
+                                changes(
+                                        key.name(),
+                                        byLocation.get(key.name()),
+                                        Map.of(),
+                                        List.of())));
     }
 
     private ReconcileResult listBackupsOf(ProtectedApplication application) {
@@ -210,7 +212,8 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                             usable.access(),
                                             BackupRepository.folderOf(application.qualifiedName())
                                                     + "/")
-                                    .backups()));
+                                    .backups(),
+                            List.of()));
         } catch (IOException e) {
             throw new ReplicationException("cannot list the backups", e);
         }
@@ -262,11 +265,20 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             // This comes last, so that a list which is too long stops no backup.
             Indexes volumes = list(bucket, access, BackupRepository.folderOf(""));
             Indexes archives = list(bucket, access, BackupRepository.CONTROL + "/");
-            List<Write> writes = changes(location.name(), known, volumes.backups());
             status = with(status, authenticity(access, volumes, archives));
             Map<String, List<BackupRepository.Entry>> all = new TreeMap<>(volumes.backups());
             all.putAll(archives.backups());
-            if (expireOneOrphan(stored, bucket, access, scratch, all)) {
+            List<String> expired = expiredFolders(location, access, all);
+            List<Write> writes = changes(location.name(), known, volumes.backups(), expired);
+            // The catalogue drops the backups first, so that it never offers a half-deleted one.
+            if (!expired.isEmpty()
+                    && (isAnyOffered(known, expired)
+                            || deleteOne(
+                                    stored,
+                                    bucket,
+                                    access,
+                                    scratch,
+                                    Maps.filterKeys(all, expired::contains)))) {
                 delay = Comparators.min(delay, Duration.ofSeconds(1));
             }
             String message = access + " responds, and accepts the key";
@@ -283,18 +295,14 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
         }
     }
 
-    /** Deletes the backups of one group that has expired, and returns true if it has. */
-    private boolean expireOneOrphan(
-            StoredObject stored,
-            ObjectStore bucket,
+    private List<String> expiredFolders(
+            BackupLocation location,
             BucketAccess access,
-            Path scratch,
             Map<String, List<BackupRepository.Entry>> backups) {
-        BackupLocation location = BackupLocation.read(stored.content());
         Duration retention =
                 location.spec().orphanRetention().map(DurationParser::parse).orElse(null);
         if (retention == null || awaitsMembers() || ControlState.in(ports.store()).isPaused()) {
-            return false;
+            return List.of();
         }
         Set<String> beingRestored = sourcesOfOpenRestores();
         List<VolumeBackup> orphans =
@@ -305,10 +313,29 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                                         && !hasApplication(backup.group())
                                         && !beingRestored.contains(backup.application()))
                         .toList();
-        // The time starts with the first deletion, so that a long list cannot use it up.
-        Supplier<Instant> deadline = Suppliers.memoize(() -> now().plus(EXPIRY_TIMEOUT));
-        for (String folder :
-                OrphanedBackups.expired(orphans, backups, retention, access.s3(), now())) {
+        return OrphanedBackups.expired(orphans, backups, retention, access.s3(), now());
+    }
+
+    private static boolean isAnyOffered(List<Listed> known, List<String> folders) {
+        return known.stream()
+                .map(listed -> listed.backup().status())
+                .anyMatch(status ->
+                        !status.points().isEmpty()
+                                && folders.contains(BackupRepository.folderOf(status.group())));
+    }
+
+    /**
+     * Deletes the backups in one of the expired folders, and returns true if there may be more to
+     * delete at once.
+     */
+    private boolean deleteOne(
+            StoredObject stored,
+            ObjectStore bucket,
+            BucketAccess access,
+            Path scratch,
+            Map<String, List<BackupRepository.Entry>> backups) {
+        Instant deadline = now().plus(EXPIRY_TIMEOUT);
+        for (String folder : backups.keySet()) {
             try (var repository =
                     new BackupRepository(
                             bucket,
@@ -316,7 +343,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                             folder,
                             scratch,
                             now(),
-                            () -> now().isBefore(deadline.get()))) {
+                            () -> now().isBefore(deadline))) {
                 if (!repository.deleteAll(backups.getOrDefault(folder, List.of()))) {
                     throw new IOException("the server refuses to delete an object");
                 }
@@ -329,7 +356,7 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                 ports.events().record(stored, EventSink.Severity.Normal, "BackupsExpired", message);
                 return true;
             } catch (InterruptedIOException _) {
-                break; // The next reconciliation goes on.
+                return true;
             } catch (IOException e) {
                 ports.events()
                         .record(
@@ -525,7 +552,8 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
     private List<Write> changes(
             String location,
             List<Listed> known,
-            Map<String, List<BackupRepository.Entry>> backups) {
+            Map<String, List<BackupRepository.Entry>> backups,
+            List<String> expired) {
         Instant horizon =
                 now().plus(Duration.ofDays(1)); // Later names would push the real ones out.
         Map<String, List<RestorePoint>> points = new TreeMap<>();
@@ -537,7 +565,8 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                             .toList();
             BackupRepository.groupOf(folder)
                     .filter(_ -> points.size() < MAX_GROUPS && !found.isEmpty())
-                    .ifPresent(group -> points.put(group, found));
+                    .ifPresent(group ->
+                            points.put(group, expired.contains(folder) ? List.of() : found));
         });
         Map<ResourceKey, Listed> unseen =
                 new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));

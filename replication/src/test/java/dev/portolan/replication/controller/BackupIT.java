@@ -207,8 +207,13 @@ class BackupIT {
                                 .put("interval", "1s"));
         await().during(Duration.ofSeconds(4)).until(() -> objects("index").size() == 1);
 
+        int whole = objects("data").size();
         federation.deleteApplication();
 
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> objects("data").size() < whole);
+        assertThat(federation.backups()).flatMap(backup -> backup.status().points()).isEmpty();
         await().atMost(Duration.ofSeconds(30)).until(() -> objects("index").isEmpty());
         assertThat(objects("data")).isEmpty();
         awaitListed(0);

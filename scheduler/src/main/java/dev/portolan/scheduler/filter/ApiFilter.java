@@ -2,9 +2,11 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.workload.NewerField;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Rejects clusters whose API server does not serve every kind that the workload needs. Existing
@@ -24,19 +26,34 @@ public final class ApiFilter implements ClusterFilter {
 
     @Override
     public String summarizeRejections(SchedulingContext context) {
-        return "for not serving a kind that the workload needs";
+        return "for not serving a kind or field that the workload needs";
     }
 
     @Override
     public String explainRejection(SchedulingContext context, int cluster) {
+        String version = context.member(cluster).status().kubernetesVersion();
+        Optional<NewerField> unknown =
+                context.request().workload().apis().stream()
+                        .flatMap(api -> NewerField.parse(api).stream())
+                        .filter(field -> !field.isKnownTo(version))
+                        .findFirst();
+        if (unknown.isPresent()) {
+            return "%s runs Kubernetes %s, and the field %s needs 1.%d; upgrade the member, or remove the field"
+                    .formatted(
+                            context.member(cluster).name(),
+                            version,
+                            unknown.get().path(),
+                            unknown.get().minor());
+        }
         List<String> missing =
                 context.request().workload().apis().stream()
+                        .filter(api -> NewerField.parse(api).isEmpty())
                         .filter(api -> !context.member(cluster).status().apis().contains(api))
                         .sorted()
                         .toList();
         return context.member(cluster).name()
                 + " (Kubernetes \""
-                + context.member(cluster).status().kubernetesVersion()
+                + version
                 + "\") does not serve "
                 + MessageText.list(missing)
                 + "; install the CustomResourceDefinition there, or exclude the cluster in the"

@@ -65,7 +65,11 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
     }
 
     private static Optional<String> describeReverseRule(NeighbourLocations locations, int cluster) {
-        String rule = "the anti-affinity of " + locations.neighbours().getFirst().policy();
+        RelatedWorkload neighbour = locations.neighbours().getFirst();
+        String rule =
+                locations.mayName(neighbour.workload())
+                        ? "the anti-affinity of " + neighbour.policy()
+                        : "its anti-affinity";
         return locations
                 .describeColocated(cluster)
                 .map(location -> location + ", and " + rule + " excludes this workload");

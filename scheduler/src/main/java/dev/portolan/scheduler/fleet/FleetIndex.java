@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberNodes;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.workload.NewerField;
 import dev.portolan.model.workload.NodeConstraints;
 
 import java.util.BitSet;
@@ -39,7 +40,7 @@ public final class FleetIndex {
     private final List<Integer> tainted;
     private final boolean hasScorePenalty;
     private final List<Integer> suspended;
-    private final Map<Set<String>, BitSet> byApis = new HashMap<>();
+    private final Map<ServedApis, BitSet> byApis = new HashMap<>();
     private final BoundedMemoizer<ClusterAffinity, BitSet> allowed =
             new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeAllowed);
     private final BoundedMemoizer<String, int[]> domains;
@@ -55,7 +56,11 @@ public final class FleetIndex {
         for (int c = 0; c < members.size(); c++) {
             MemberCluster member = members.get(c);
             indexByName.put(member.name(), c);
-            byApis.computeIfAbsent(member.status().apis(), apis -> new BitSet()).set(c);
+            byApis.computeIfAbsent(
+                            new ServedApis(
+                                    member.status().kubernetesVersion(), member.status().apis()),
+                            apis -> new BitSet())
+                    .set(c);
         }
         this.notReady = indexesMatching(member -> !member.isReady());
         this.suspended = indexesMatching(member -> member.spec().suspend());
@@ -148,16 +153,25 @@ public final class FleetIndex {
         return hasScorePenalty;
     }
 
-    /** Returns the clusters that do not serve all of these kinds. */
+    /**
+     * Returns the clusters that do not serve all of these kinds and {@linkplain NewerField fields}.
+     */
     public BitSet lackingApis(Set<String> apis) {
         BitSet lacking = new BitSet();
-        byApis.forEach((served, clusters) -> {
-            if (!served.containsAll(apis)) {
-                lacking.or(clusters);
-            }
-        });
+        for (String api : apis) {
+            NewerField field = NewerField.parse(api).orElse(null);
+            byApis.forEach((served, clusters) -> {
+                if (field == null
+                        ? !served.kinds().contains(api)
+                        : !field.isKnownTo(served.version())) {
+                    lacking.or(clusters);
+                }
+            });
+        }
         return lacking;
     }
+
+    private record ServedApis(String version, Set<String> kinds) {}
 
     /** Returns the clusters that match an affinity. The result is cached; do not modify it. */
     public BitSet allowed(ClusterAffinity affinity) {

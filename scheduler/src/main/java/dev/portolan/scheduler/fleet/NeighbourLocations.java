@@ -98,9 +98,12 @@ public record NeighbourLocations(
                         + MessageText.list(first.clusters(), MAX_LISTED_CLUSTERS));
     }
 
+    /** Returns false for a workload of another namespace, whose names a tenant may not learn. */
+    public boolean mayName(WorkloadRef workload) {
+        return workload.namespace().equals(context.request().workload().ref().namespace());
+    }
+
     private String displayName(WorkloadRef workload) {
-        return workload.namespace().equals(context.request().workload().ref().namespace())
-                ? workload.toString()
-                : workload + " of namespace " + workload.namespace();
+        return mayName(workload) ? workload.toString() : "a workload of another namespace";
     }
 }

@@ -16,6 +16,7 @@ import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.workload.NewerField;
 import dev.portolan.scheduler.fleet.FleetIndex;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -96,6 +97,19 @@ final class FilterTableTest {
                         web().withPrimaryOn("lon").requestWith(aPolicy("p")),
                         FilterResult.ALLOW,
                         ""),
+                row(
+                        new ApiFilter(),
+                        aCluster("fra"),
+                        web().using(new NewerField(34, "spec.a")).requestWith(aPolicy("p")),
+                        FilterResult.ALLOW,
+                        ""),
+                row(
+                        new ApiFilter(),
+                        aCluster("fra"),
+                        web().using(new NewerField(35, "spec.a")).requestWith(aPolicy("p")),
+                        FilterResult.KEEP_ONLY,
+                        "fra runs Kubernetes v1.34.1, and the field spec.a needs 1.35; upgrade the"
+                            + " member, or remove the field"),
                 row(
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),

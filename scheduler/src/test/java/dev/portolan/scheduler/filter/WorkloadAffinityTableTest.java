@@ -173,6 +173,14 @@ final class WorkloadAffinityTableTest {
                         "deployment/bank runs on fra, and the anti-affinity of PlacementPolicy"
                                 + " shop/bank excludes this workload"),
                 row(
+                        "names nothing of another namespace",
+                        fleet().withForeignAntiAffineWorkload("fra"),
+                        web(),
+                        policy(),
+                        "dub allow, fra keep_only, lon allow",
+                        "a workload of another namespace runs on fra, and its anti-affinity"
+                            + " excludes this workload"),
+                row(
                         "ignores workloads that do not match",
                         fleet().withWorkload("db", "fra"),
                         web(),

@@ -250,6 +250,7 @@ final class ApiExchange {
             audit.responseStarted();
             if (upgradeHeaders.isEmpty()) {
                 proxy.sendBody(stream, proxied.headers(), proxied.isMemberLost());
+                audit.completed(stream.status());
             } else {
                 proxy.splice(stream, proxied.isMemberLost());
                 audit.completed(101);

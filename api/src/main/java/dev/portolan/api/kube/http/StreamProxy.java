@@ -4,6 +4,7 @@ import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.view.MemberStream;
 
@@ -55,6 +56,10 @@ final class StreamProxy {
                     "Sec-WebSocket-Protocol",
                     "X-Stream-Protocol-Version");
 
+    /** The headers of a pod's own response that reach the client. A log is always plain text. */
+    private static final List<String> BODY_HEADERS =
+            List.of("Content-Type", "Content-Encoding", "Cache-Control", "Location");
+
     private final Context context;
     private final HttpServerRequest request;
     private final RequestPermit permit;
@@ -90,15 +95,27 @@ final class StreamProxy {
             MemberStream stream, List<ApiResponse.Header> headers, BooleanSupplier isMemberLost)
             throws InterruptedException {
         HttpServerResponse response = request.response();
+        boolean isProxied =
+                RequestPath.parse(request.path())
+                        .filter(path ->
+                                path instanceof RequestPath.Resource resource
+                                        && resource.subresource().equals(RequestPath.PROXY))
+                        .isPresent();
         var sink =
                 new ConnectionSink(permit, writer, chunk -> response.write(Buffer.buffer(chunk)));
         boolean started =
                 writer.write(() -> {
                     headers.forEach(
                             header -> response.headers().add(header.name(), header.value()));
+                    response.putHeader("Content-Type", "text/plain");
+                    if (isProxied) {
+                        BODY_HEADERS.stream()
+                                .filter(name -> !stream.header(name).isEmpty())
+                                .forEach(name -> response.headers().set(name, stream.header(name)));
+                    }
                     return response.closed()
                             ? Future.failedFuture("the client has disconnected")
-                            : response.putHeader("Content-Type", "text/plain")
+                            : response.setStatusCode(stream.status())
                                     .putHeader("X-Content-Type-Options", "nosniff")
                                     .closeHandler(_ -> stream.close())
                                     .exceptionHandler(_ -> stream.close())

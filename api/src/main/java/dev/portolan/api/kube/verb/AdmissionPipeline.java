@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.SchemaDefaults;
@@ -18,10 +20,12 @@ import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.api.validation.KindValidator;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.NewerField;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The stages that an object passes before it is stored: pruning of unknown fields, defaulting,
@@ -59,6 +63,44 @@ final class AdmissionPipeline {
     record Decoded(ObjectNode object, List<String> warnings) {}
 
     /**
+     * Parses the object of a create or an update. {@code fieldValidation} decides on repeated
+     * fields.
+     */
+    static ObjectNode parse(ResourceRequest request) {
+        List<String> duplicates = new ArrayList<>();
+        ObjectNode body = RequestBodyParser.parseObject(request.request(), duplicates);
+        if (!duplicates.isEmpty()) {
+            List<String> repeated =
+                    duplicates.stream().map(path -> "duplicate field \"" + path + "\"").toList();
+            // A strict error names the unknown fields too. Otherwise, decoding warns of them.
+            List<String> unknown =
+                    SchemaValidator.validateTypes(request.requestedKind().schema(), body)
+                            .warnings();
+            warningsOf(
+                            Stream.concat(unknown.stream(), repeated.stream()).toList(),
+                            request.request())
+                    .stream()
+                    .filter(repeated::contains)
+                    .forEach(ResponseWarnings::add);
+        }
+        return body;
+    }
+
+    private static List<String> warningsOf(List<String> findings, ApiRequest request) {
+        String mode = request.parameter("fieldValidation").orElse("Warn");
+        return switch (mode) {
+            case "Strict" ->
+                    throw ApiErrors.badRequest(
+                            "strict decoding error: " + String.join(", ", findings));
+            case "Warn" -> findings;
+            case "Ignore" -> List.of();
+            default ->
+                    throw ApiErrors.badRequest(
+                            "fieldValidation must be Strict, Warn or Ignore, not \"" + mode + "\"");
+        };
+    }
+
+    /**
      * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
      *
      * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
@@ -77,18 +119,7 @@ final class AdmissionPipeline {
         if (report.unknownFields().isEmpty()) {
             return new Decoded(object, List.of());
         }
-        String mode = request.parameter("fieldValidation").orElse("Warn");
-        List<String> warnings =
-                switch (mode) {
-                    case "Strict" -> throw ApiErrors.badRequest(report.strictError());
-                    case "Warn" -> report.warnings();
-                    case "Ignore" -> List.of();
-                    default ->
-                            throw ApiErrors.badRequest(
-                                    "fieldValidation must be Strict, Warn or Ignore, not \""
-                                            + mode
-                                            + "\"");
-                };
+        List<String> warnings = warningsOf(report.warnings(), request);
         return new Decoded(
                 kind.applied().isPresent()
                         ? object
@@ -109,6 +140,7 @@ final class AdmissionPipeline {
             Optional<Document> old,
             List<String> earlierWarnings) {
         ServedKind kind = resourceRequest.kind();
+        markNewestField(kind, object);
         AdmittedObject valid = validate(resourceRequest, object, old);
         Document document = valid.content();
         List<StatusCause> causes = new ArrayList<>();
@@ -153,6 +185,17 @@ final class AdmissionPipeline {
                         new ObjectWrite(resourceRequest.caller(), kind.type(), authorized, old),
                         warnings::add);
         return new AdmittedObject(admitted, warnings);
+    }
+
+    /** Records for the scheduler which members know all fields of the object. */
+    private void markNewestField(ServedKind kind, ObjectNode object) {
+        Optional<NewerField> newest = kinds.newestField(kind, object);
+        if (newest.isPresent()) {
+            object.withObject("/metadata/annotations")
+                    .put(NewerField.ANNOTATION, newest.get().toString());
+        } else if (object.at("/metadata/annotations") instanceof ObjectNode annotations) {
+            annotations.remove(NewerField.ANNOTATION);
+        }
     }
 
     List<String> warnOfDeletion(ResourceRequest request, Document object) {

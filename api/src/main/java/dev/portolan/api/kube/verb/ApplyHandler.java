@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.body.RequestBodyParser;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The handler for server-side apply. It creates the object or merges the applied configuration into
@@ -121,7 +123,11 @@ final class ApplyHandler {
     private static void retainWritableFields(ResourceRequest request, ObjectNode config) {
         if (request.isStatus()) {
             config.retain("apiVersion", "kind", "metadata", "status");
-            config.withObject("/metadata").retain("name", "namespace", "uid", "resourceVersion");
+            config.withObject("/metadata")
+                    .retain(
+                            Sets.union(
+                                    Set.of("name", "namespace", "uid", "resourceVersion"),
+                                    MetadataRules.mapsWrittenWithStatus(request.kind())));
         } else if (request.kind().hasStatus()) {
             config.remove("status");
         }

@@ -2,10 +2,10 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -61,7 +61,7 @@ final class CreateHandler {
      * new suffix.
      */
     ApiResponse.Buffered create(ResourceRequest request) {
-        ObjectNode body = RequestBodyParser.parseObject(request.request());
+        ObjectNode body = AdmissionPipeline.parse(request);
         MetadataRules.reconcileWithPath(request, "", body);
         return create(request, body);
     }
@@ -159,13 +159,23 @@ final class CreateHandler {
         if (!parent.type().equals(ResourceType.NAMESPACES)) {
             throw CustomResourceRules.definitionIsTerminating(object);
         }
-        throw found.isEmpty()
-                ? ApiErrors.notFound(parent)
-                : ApiErrors.forbidden(
-                        object,
-                        "unable to create new content in namespace "
-                                + parent.name()
-                                + " because it is being terminated");
+        if (found.isEmpty()) {
+            throw ApiErrors.notFound(parent);
+        }
+        // Controllers stop retrying when they see this cause.
+        var cause =
+                new StatusCause(
+                        "NamespaceTerminating",
+                        "metadata.namespace",
+                        "namespace " + parent.name() + " is being terminated");
+        throw new ApiException(
+                ApiErrors.forbidden(
+                                object,
+                                "unable to create new content in namespace "
+                                        + parent.name()
+                                        + " because it is being terminated")
+                        .status()
+                        .withCauses(List.of(cause)));
     }
 
     /**

@@ -76,6 +76,12 @@ final class DeleteHandler {
 
         record Removed(StoredObject object) implements Deletion {}
 
+        /**
+         * The object is the current revision of a workload, which Kubernetes too brings back at
+         * once.
+         */
+        record Recreated(StoredObject object) implements Deletion {}
+
         /** The object remains until its finalizers, or a namespace's contents, are gone. */
         record Terminating(StoredObject object) implements Deletion {}
     }
@@ -85,6 +91,12 @@ final class DeleteHandler {
         return switch (delete(request.key(), options, request)) {
             case Deletion.Removed(StoredObject object) ->
                     ApiResponse.json(200, successStatus(object));
+            case Deletion.Recreated(StoredObject object) -> {
+                ObjectNode status = successStatus(object);
+                status.withObject("/details")
+                        .remove("uid"); // Otherwise kubectl waits for that UID to go.
+                yield ApiResponse.json(200, status);
+            }
             case Deletion.Terminating(StoredObject object) ->
                     ApiResponse.json(200, request.renderer(clock.instant()).render(object));
         };
@@ -138,6 +150,14 @@ final class DeleteHandler {
             authorizer.authorizeDelete(request.caller(), current);
             options.checkPreconditions(current);
             dynamicAdmission.admitDelete(request, current, options);
+            if (current.isDerived()) {
+                ResponseWarnings.add(
+                        key.name()
+                                + " is the current revision of its owner, so it is back at once and"
+                                + " its pods run on; to replace them, run `kubectl rollout"
+                                + " restart`");
+                return new Deletion.Recreated(current);
+            }
             translation.admitDelete(request.caller(), key.type(), current.content());
             List<String> finalizers = finalizersOf(current, options);
             if (finalizers.contains(OrphanFinalizer.NAME)) {

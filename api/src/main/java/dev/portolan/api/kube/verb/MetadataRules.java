@@ -13,6 +13,7 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,6 +28,11 @@ import java.util.Set;
 final class MetadataRules {
     private static final Set<String> NON_SPEC_FIELDS = Set.of("apiVersion", "metadata", "status");
     private static final Set<String> MAP_FIELDS = Set.of("labels", "annotations");
+    private static final Set<String> STATUS_ONLY_GROUPS =
+            Set.of(
+                    "apiextensions.k8s.io",
+                    "apiregistration.k8s.io",
+                    "admissionregistration.k8s.io");
     private static final List<String> SERVER_MANAGED_FIELDS =
             List.of(
                     "uid",
@@ -122,13 +128,23 @@ final class MetadataRules {
 
     /**
      * Returns the next state of an object, with its server-managed metadata preserved. An update of
-     * the main resource keeps the old status; an update of the status keeps everything else.
+     * the main resource keeps the old status; an update of the status keeps everything but {@link
+     * #mapsWrittenWithStatus}. Only {@code finalize} changes the finalizers in the spec of a
+     * Namespace.
      *
      * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
      */
     static ObjectNode prepareForUpdate(
             ResourceRequest request, ResourceKey key, Document old, ObjectNode submitted) {
-        ObjectNode result = request.isStatus() ? old.mutableCopy() : submitted;
+        ObjectNode result =
+                request.isStatus() || request.isFinalize() ? old.mutableCopy() : submitted;
+        if (request.isStatus()) {
+            mapsWrittenWithStatus(request.kind())
+                    .forEach(map -> copyField(submitted, result, "/metadata", map));
+        }
+        if (request.kind().type().equals(ResourceType.NAMESPACES)) {
+            copyField(request.isFinalize() ? submitted : old.node(), result, "/spec", "finalizers");
+        }
         if (request.kind().hasStatus()) {
             JsonNode status =
                     request.isStatus() ? submitted.get("status") : old.node().get("status");
@@ -174,6 +190,26 @@ final class MetadataRules {
             metadata.put("generation", old.at("metadata", "generation").asLong(0) + 1);
         }
         return result;
+    }
+
+    /**
+     * Returns the maps in the metadata that a write of the status also changes, as in Kubernetes.
+     */
+    static Set<String> mapsWrittenWithStatus(ServedKind kind) {
+        if (kind.origin() == ServedKind.Origin.CUSTOM
+                || STATUS_ONLY_GROUPS.contains(kind.group())) {
+            return Set.of();
+        }
+        return kind.type().equals(ResourceType.DEPLOYMENTS) ? Set.of("annotations") : MAP_FIELDS;
+    }
+
+    private static void copyField(JsonNode from, ObjectNode to, String parent, String field) {
+        JsonNode value = from.at(parent).path(field);
+        if (!value.isMissingNode()) {
+            to.withObject(parent).set(field, value.deepCopy());
+        } else if (to.at(parent) instanceof ObjectNode object) {
+            object.remove(field);
+        }
     }
 
     /** Returns a copy with a deletionTimestamp and the given finalizers. */

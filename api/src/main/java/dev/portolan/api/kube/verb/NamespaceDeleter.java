@@ -2,6 +2,7 @@ package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,6 +28,10 @@ final class NamespaceDeleter {
      * Repeated sweeps catch objects that controllers created while the namespace was being emptied.
      */
     private static final int MAX_SWEEPS = 5;
+
+    /** The types that outlast the namespace's Pods (KEP-5080). */
+    private static final Set<ResourceType> USED_BY_PODS =
+            Set.of(ResourceType.NETWORK_POLICIES, ResourceType.SECRETS, ResourceType.CONFIG_MAPS);
 
     private final ResourceStore store;
     private final OptimisticStore access;
@@ -47,6 +53,11 @@ final class NamespaceDeleter {
             List<StoredObject> objects = objectsIn(name);
             if (objects.isEmpty()) {
                 break;
+            }
+
+            store.listLocal(ResourceType.PODS, name).forEach(this::removeOrMark);
+            if (!store.listLocal(ResourceType.PODS, name).isEmpty()) {
+                objects.removeIf(object -> USED_BY_PODS.contains(object.key().type()));
             }
             // A template that outlived its overrides would revert copies that may be kept.
             objects.stream()
@@ -96,9 +107,16 @@ final class NamespaceDeleter {
         ResourceKey key = marked.key();
         StoredObject latest = access.readForAttempt(key, 0).orElse(null);
         for (int attempt = 0; latest != null && attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
-            if (!ObjectFields.finalizers(latest.content()).isEmpty()
-                    || !objectsIn(Namespace.of(key.name())).isEmpty()) {
-                return new DeleteHandler.Deletion.Terminating(latest);
+            List<StoredObject> remaining = objectsIn(Namespace.of(key.name()));
+            if (NamespaceDeletionStatus.hasFinalizer(latest.content()) || !remaining.isEmpty()) {
+                Document reported =
+                        NamespaceDeletionStatus.report(
+                                latest.content(), remaining, clock.instant());
+                // After a conflict, the namespace controller reports again.
+                return new DeleteHandler.Deletion.Terminating(
+                        reported.equals(latest.content())
+                                ? latest
+                                : access.tryReplace(latest, reported).orElse(latest));
             }
             Optional<StoredObject> removed = access.tryRemove(latest);
             if (removed.isPresent()) {

@@ -78,7 +78,14 @@ final class OverrideAdmission {
                     ? checkOverridePolicy(request, object, old)
                     : checkPolicy(request, object, old);
         }
-        return request.isStatus()
+        boolean onlyReports =
+                request.isStatus()
+                        && old.filter(before ->
+                                        before.labels().equals(object.labels())
+                                                && before.annotations()
+                                                        .equals(object.annotations()))
+                                .isPresent();
+        return onlyReports
                         || type.group().equals(ResourceType.PORTOLAN_GROUP)
                         || type.equals(ResourceType.EVENTS)
                         || type.equals(ResourceType.LEASES)

@@ -149,6 +149,10 @@ public record ResourceRequest(
         return subresource.equals("status");
     }
 
+    boolean isFinalize() {
+        return subresource.equals("finalize");
+    }
+
     boolean isScale() {
         return subresource.equals("scale");
     }

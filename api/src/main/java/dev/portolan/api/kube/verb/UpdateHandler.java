@@ -3,7 +3,6 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.defaults.AuthoredForm;
 import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.protocol.ApiErrors;
@@ -48,7 +47,7 @@ final class UpdateHandler {
 
     /** Replaces an object or its status with the request body. */
     ApiResponse.Buffered replace(ResourceRequest request) {
-        ObjectNode body = RequestBodyParser.parseObject(request.request());
+        ObjectNode body = AdmissionPipeline.parse(request);
         return update(
                 request,
                 new ObjectMutation(_ -> body.deepCopy(), _ -> ExplicitFields.ofReplacement(body)));

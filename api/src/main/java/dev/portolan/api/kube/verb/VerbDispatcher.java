@@ -5,12 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.access.WriteAuthorizer;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
+import dev.portolan.api.body.ProtobufBody;
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.resource.Document;
@@ -133,6 +136,13 @@ public final class VerbDispatcher {
     public ApiResponse handle(ResourceRequest resourceRequest) {
         rbacAuthorizer.require(resourceRequest.caller(), resourceRequest.accessRequest());
         requireKnownSubresource(resourceRequest);
+        if (resourceRequest.kind().origin() == ServedKind.Origin.CUSTOM
+                && !resourceRequest.isScale()
+                && !resourceRequest.method().matches("GET|DELETE")
+                && RequestBodyParser.mediaType(resourceRequest.request())
+                        .equals(ProtobufBody.MEDIA_TYPE)) {
+            throw ApiErrors.unsupportedMediaType("application/json, application/yaml");
+        }
         // Reject an unsupported Accept header before the write, not after it.
         var _ = ResponseFormat.negotiate(resourceRequest.request());
         if (mayCreate(resourceRequest)) {
@@ -227,6 +237,9 @@ public final class VerbDispatcher {
                     case "" -> true;
                     case "status" -> resourceRequest.kind().hasStatus();
                     case "scale" -> resourceRequest.kind().scale().isPresent();
+                    case "finalize" ->
+                            resourceRequest.kind().type().equals(ResourceType.NAMESPACES)
+                                    && resourceRequest.method().equals("PUT");
                     default -> false;
                 };
         if (!known) {

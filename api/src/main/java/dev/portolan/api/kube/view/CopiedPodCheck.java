@@ -14,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 
+import java.util.ArrayList;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +29,8 @@ record CopiedPodCheck(
     ApiResponse create(ResourceRequest request, Supplier<ApiResponse> stored)
             throws InterruptedException {
         var _ = access.require(request, "create");
-        Document pod = Document.wrap(RequestBodyParser.parseObject(request.request()));
+        Document pod =
+                Document.wrap(RequestBodyParser.parseObject(request.request(), new ArrayList<>()));
         String node = pod.text("spec", "nodeName");
         if (members.exists(QualifiedNames.suffix(node))
                 && caches.open(ResourceType.NODES, Namespace.NONE, request.caller())

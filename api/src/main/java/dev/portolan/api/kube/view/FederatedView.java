@@ -6,6 +6,7 @@ import dev.portolan.api.kube.verb.DynamicAdmissionStage;
 import dev.portolan.api.kube.verb.ResourceInterceptor;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.RequestPath;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.ViewKinds;
 import dev.portolan.model.cluster.MemberException;
@@ -31,6 +32,8 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
     private final ViewCaches caches;
     private final ViewReadHandler reads;
     private final MemberPodHandler pods;
+    private final PodUpdater podUpdates;
+    private final ProxyHandler proxy;
     private final CopiedPodCheck copiedPods;
     private final MemberEventHandler events;
     private final MetricsHandler metrics;
@@ -54,16 +57,21 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
         var members = new MemberDirectory(store);
         var access = new ViewAccess(RbacAuthorizer.backedBy(store));
         var memory = new ViewMemory(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
-        caches = new ViewCaches(store, members, ports.objects(), memory, clock, random);
-        var pager = new MemberPager(store, members, ports.objects(), access);
+        var presenter = new ViewPresenter(store, admission.kinds());
+        caches = new ViewCaches(store, members, ports.objects(), presenter, memory, clock, random);
+        var pager = new MemberPager(store, members, ports.objects(), presenter, access);
         reads = new ViewReadHandler(store, caches, pager, access, clock);
+        var live = new LiveObjects(members, access, ports.objects(), new ReleasedPods(store));
+        var admissionStage = new DynamicAdmissionStage(admission);
+        podUpdates = new PodUpdater(store, reads, presenter, live, admissionStage);
+        proxy = new ProxyHandler(store, caches, reads, live, ports.streams(), admissionStage);
         pods =
                 new MemberPodHandler(
-                        members,
                         reads,
-                        access,
+                        live,
+                        podUpdates,
                         ports,
-                        new DynamicAdmissionStage(admission),
+                        admissionStage,
                         new PodEvictor(store, ports.objects(), clock));
         copiedPods = new CopiedPodCheck(members, caches, access, preview);
         events = new MemberEventHandler(store, caches, access, clock);
@@ -90,6 +98,10 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
         ResourceType type = request.kind().type();
         boolean isRead = request.method().equals("GET");
         boolean isViewOnly = request.kind().origin() == ServedKind.Origin.VIEW;
+        if (request.subresource().equals(RequestPath.PROXY)
+                && (type.equals(ResourceType.PODS) || type.equals(ResourceType.SERVICES))) {
+            return proxy.handle(request);
+        }
         if (type.equals(ResourceType.PODS)) {
             if (MemberPodHandler.isStream(request.subresource())) {
                 return pods.stream(request);
@@ -97,8 +109,9 @@ public final class FederatedView implements ResourceInterceptor, AutoCloseable {
             if (request.subresource().equals("eviction")) {
                 return pods.evict(request);
             }
-            if (request.subresource().equals("ephemeralcontainers")) {
-                return pods.debug(request);
+            Optional<PodChange> change = PodChange.ofSubresource(request.subresource());
+            if (change.isPresent()) {
+                return podUpdates.handle(request, change.get());
             }
             if (request.method().equals("POST")
                     && request.name().isEmpty()

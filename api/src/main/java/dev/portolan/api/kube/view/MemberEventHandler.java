@@ -121,7 +121,7 @@ final class MemberEventHandler {
                         || (!subject.containsKey("uid")
                                 && involvedName.equals(
                                         QualifiedNames.qualify(
-                                                stripMember(name), origin.member())));
+                                                QualifiedNames.strip(name), origin.member())));
         if (hasSubjectsName
                 && isSameObject
                 && involvedKind.equals(subject.getOrDefault("kind", involvedKind))) {
@@ -140,10 +140,6 @@ final class MemberEventHandler {
         target.putIfAbsent("fieldPath", "");
         String source = "Member %s, %s %s: ".formatted(origin.member(), involvedKind, involvedName);
         return Optional.of(retarget(entry, target, source + event.text("message")));
-    }
-
-    private static String stripMember(String name) {
-        return name.substring(0, Math.max(0, name.lastIndexOf('.')));
     }
 
     private static StoredObject retarget(

@@ -56,6 +56,7 @@ final class MemberFeed {
     private final ViewCaches.Scope scope;
     private final ViewCache cache;
     private final MemberObjectSource source;
+    private final ViewPresenter presenter;
 
     private final Thread thread;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
@@ -77,11 +78,13 @@ final class MemberFeed {
             ClusterName member,
             ViewCaches.Scope scope,
             ViewCache cache,
-            MemberObjectSource source) {
+            MemberObjectSource source,
+            ViewPresenter presenter) {
         this.member = member;
         this.scope = scope;
         this.cache = cache;
         this.source = source;
+        this.presenter = presenter;
 
         this.problem =
                 Optional.of(
@@ -190,10 +193,12 @@ final class MemberFeed {
             if (!scope.namespace().isNone() && !scope.namespace().equals(key.namespace())) {
                 return;
             }
-            Document content = Document.packed(QualifiedNames.present(object).toBytes());
-            batch.add(
-                    new ViewCache.Presented(
-                            new ViewEntry.Origin(member, key, object.template()), content));
+            if (!ViewPresenter.isShown(object)) {
+                cache.remove(member, key);
+                return;
+            }
+            Document content = Document.packed(presenter.present(object).toBytes());
+            batch.add(new ViewCache.Presented(presenter.originOf(key, object), content));
             batchBytes += content.memoryBytes();
             if (isListed || batchBytes > BATCH_BYTES) {
                 flush();

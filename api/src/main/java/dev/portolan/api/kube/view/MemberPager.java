@@ -46,6 +46,7 @@ final class MemberPager {
     private final ResourceStore store;
     private final MemberDirectory members;
     private final MemberObjectSource source;
+    private final ViewPresenter presenter;
     private final ViewAccess access;
 
     /** Seals the cursors, because a member's token names an object that the caller may not see. */
@@ -65,10 +66,12 @@ final class MemberPager {
             ResourceStore store,
             MemberDirectory members,
             MemberObjectSource source,
+            ViewPresenter presenter,
             ViewAccess access) {
         this.store = store;
         this.members = members;
         this.source = source;
+        this.presenter = presenter;
         this.access = access;
         try {
             cipher = new AesGcmJce(Random.randBytes(32));
@@ -142,7 +145,10 @@ final class MemberPager {
         String labels =
                 request.request()
                         .parameter("labelSelector")
-                        .filter(terms -> seesAll && !terms.contains(QualifiedNames.CLUSTER_LABEL))
+                        .filter(terms ->
+                                seesAll
+                                        && !terms.contains(QualifiedNames.CLUSTER_LABEL)
+                                        && !terms.contains(ViewPresenter.HASH_LABEL))
                         .orElse("");
         try {
             MemberObjectSource.Page page =
@@ -154,7 +160,13 @@ final class MemberPager {
                                     labels,
                                     cursor.after(),
                                     limit == 0 ? Integer.MAX_VALUE : limit,
-                                    !seesAll));
+                                    namespace ->
+                                            !seesAll
+                                                    || store.getLocal(
+                                                                    ResourceKey.of(
+                                                                            ResourceType.NAMESPACES,
+                                                                            namespace.name()))
+                                                            .isPresent()));
             return new Part(visiblePart(page.items(), request), page.next());
         } catch (MemberException e) {
             if (!isFirst || e.reason() != MemberException.Reason.UNREACHABLE) {
@@ -173,6 +185,7 @@ final class MemberPager {
                 // read.
                 .filter(object ->
                         namespace.isNone() || namespace.equals(object.content().namespace()))
+                .filter(ViewPresenter::isShown)
                 .map(object -> entryOf(request.kind().type(), object))
                 .filter(access.visibleTo(request.caller()))
                 .map(ViewEntry::object)
@@ -180,15 +193,15 @@ final class MemberPager {
                 .toList();
     }
 
-    private static ViewEntry entryOf(ResourceType type, MemberObject object) {
+    private ViewEntry entryOf(ResourceType type, MemberObject object) {
         var key = new ResourceKey(type, object.content().namespace(), object.content().name());
         return new ViewEntry(
                 new StoredObject(
                         QualifiedNames.qualify(key, object.member()),
                         REVISION,
                         REVISION,
-                        QualifiedNames.present(object).pack()),
-                Optional.of(new ViewEntry.Origin(object.member(), key, object.template())));
+                        presenter.present(object).pack()),
+                Optional.of(presenter.originOf(key, object)));
     }
 
     private Optional<Cursor> memberAfter(String previous, ListSelector selector) {

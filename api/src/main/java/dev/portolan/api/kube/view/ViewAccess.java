@@ -5,9 +5,12 @@ import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
 
 import java.util.function.Predicate;
 
@@ -57,12 +60,21 @@ final class ViewAccess {
      */
     void requirePlace(ResourceRequest request, ClusterName member) {
         UserIdentity caller = request.caller();
-        if (!authorizer.placePermission(caller, request.namespace()).allows(member)
-                && !systemPermission(caller).allows(member)) {
+        if (!mayPlace(request, member)) {
             throw ApiErrors.forbidden(
                     request.key(),
                     "it runs in member %s, but User \"%s\" lacks the verb \"%s\" on that MemberCluster; ask an administrator to grant it"
                             .formatted(member, caller.user(), PlacePermission.VERB));
         }
+    }
+
+    boolean mayPlace(ResourceRequest request, ClusterName member) {
+        return authorizer.placePermission(request.caller(), request.namespace()).allows(member)
+                || systemPermission(request.caller()).allows(member);
+    }
+
+    boolean mayBypass(ResourceRequest request, ResourceKey quota) {
+        return authorizer.allows(
+                request.caller(), AccessRequest.Resource.of(PlacementQuota.BYPASS_VERB, quota));
     }
 }

@@ -15,6 +15,7 @@ import dev.portolan.model.resource.WatchListener;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ import java.util.TreeMap;
 final class ViewCache {
     /** The viewed types that are also stored. */
     static final Set<ResourceType> TEMPLATE_TYPES =
-            Set.of(ResourceType.PODS, ResourceType.REPLICA_SETS);
+            Set.of(ResourceType.PODS, ResourceType.REPLICA_SETS, ResourceType.JOBS);
 
     /** Above every revision of the store, and below every revision of a cache. */
     static final Revision FIRST_REVISION = new Revision(1L << 50);
@@ -48,7 +49,7 @@ final class ViewCache {
     /** The entries at one revision, sorted by key. */
     record Snapshot(Revision revision, List<ViewEntry> entries) {}
 
-    /** A member's object, as {@link QualifiedNames#present} returns it. */
+    /** A member's object, as {@link ViewPresenter#present} returns it. */
     record Presented(ViewEntry.Origin origin, Document content) {}
 
     /** Returns an entry as one watcher sees it, or empty to hide it. */
@@ -57,11 +58,19 @@ final class ViewCache {
         Optional<StoredObject> see(ViewEntry entry);
     }
 
+    /**
+     * @param templatesAsOf the store's revision at the time
+     */
     private record Change(
             Revision position,
+            Revision templatesAsOf,
             ResourceKey key,
             Optional<ViewEntry> before,
-            Optional<ViewEntry> after) {}
+            Optional<ViewEntry> after) {
+        boolean isInMember() {
+            return after.or(() -> before).flatMap(ViewEntry::origin).isPresent();
+        }
+    }
 
     private record Watcher(Lens lens, WatchListener listener) {}
 
@@ -77,6 +86,7 @@ final class ViewCache {
     private final List<Watcher> watchers = new ArrayList<>();
     private Revision position;
     private Revision templatesAsOf = Revision.ZERO;
+    private Revision forgottenAsOf = Revision.ZERO;
     private long objectBytes;
     private long historyBytes;
     private boolean starved;
@@ -193,14 +203,21 @@ final class ViewCache {
         ViewEntry before = after == null ? merged.remove(key) : merged.put(key, after);
         position = position.next();
         var change =
-                new Change(position, key, Optional.ofNullable(before), Optional.ofNullable(after));
+                new Change(
+                        position,
+                        templatesAsOf,
+                        key,
+                        Optional.ofNullable(before),
+                        Optional.ofNullable(after));
         history.addLast(change);
         historyBytes += bytes(change);
         if (!Objects.equals(before, after)) {
             unpublished.add(change);
         }
         while (historyBytes > Math.max(MIN_HISTORY_BYTES, objectBytes / 2)) {
-            historyBytes -= bytes(history.removeFirst());
+            Change oldest = history.removeFirst();
+            historyBytes -= bytes(oldest);
+            forgottenAsOf = oldest.isInMember() ? oldest.templatesAsOf() : forgottenAsOf;
         }
     }
 
@@ -279,8 +296,81 @@ final class ViewCache {
             Revision from, Lens lens, WatchListener listener) {
         var watcher = new Watcher(lens, listener);
         deliver(changesAfter(from), watcher);
+        return add(watcher);
+    }
+
+    /**
+     * Like {@link #subscribe}, from the resourceVersion of a template. The listener gets the
+     * difference of the templates since then, and the members' changes that this cache has seen
+     * since then.
+     *
+     * @param past the templates at that version
+     */
+    synchronized ResourceStore.Subscription subscribeSince(
+            ResourceList past, Lens lens, WatchListener listener) {
+        if (closed || !past.revision().isAfter(forgottenAsOf)) {
+            throw expired(past.revision());
+        }
+        Map<ResourceKey, ViewEntry> unseen = new TreeMap<>(templates);
+        List<Change> changes = new ArrayList<>();
+        for (StoredObject old : past.items()) {
+            Optional<ViewEntry> now = Optional.ofNullable(unseen.remove(old.key()));
+            if (!hasTemplateAt(old)) {
+                changes.add(
+                        new Change(
+                                past.revision(),
+                                templatesAsOf,
+                                old.key(),
+                                Optional.of(ViewEntry.template(old)),
+                                now));
+            }
+        }
+        unseen.forEach((key, added) ->
+                changes.add(
+                        new Change(
+                                position,
+                                templatesAsOf,
+                                key,
+                                Optional.empty(),
+                                Optional.of(added))));
+        // A client that resumes from one of these events must still get the later ones.
+        changes.sort(
+                Comparator.comparing(change ->
+                        change.after()
+                                .map(entry -> entry.object().revision())
+                                .orElse(Revision.ZERO)));
+        history.stream()
+                .filter(change -> !past.revision().isAfter(change.templatesAsOf()))
+                .filter(Change::isInMember)
+                .forEach(changes::add);
+        var watcher = new Watcher(lens, listener);
+        deliver(changes, watcher);
+        return add(watcher);
+    }
+
+    private ResourceStore.Subscription add(Watcher watcher) {
         watchers.add(watcher);
-        return () -> unsubscribe(watcher);
+        return new ResourceStore.Subscription() {
+            @Override
+            public void close() {
+                unsubscribe(watcher);
+            }
+
+            @Override
+            public Optional<Revision> progress() {
+                return Optional.of(position());
+            }
+        };
+    }
+
+    private synchronized Revision position() {
+        return position;
+    }
+
+    /** Returns true if a watch can start at a revision of this cache. */
+    synchronized boolean has(Revision revision) {
+        long count = position.value() - revision.value();
+        return !closed && count >= 0 && count <= history.size();
     }
 
     private synchronized void unsubscribe(Watcher watcher) {
@@ -305,13 +395,18 @@ final class ViewCache {
     }
 
     private List<Change> changesAfter(Revision revision) {
-        long count = position.value() - revision.value();
-        if (closed || count < 0 || count > history.size()) {
-            throw new StoreException(
-                    StoreException.Reason.EXPIRED,
-                    "this control node's view of the members does not have version " + revision);
+        if (!has(revision)) {
+            throw expired(revision);
         }
-        return history.stream().skip(history.size() - count).toList();
+        return history.stream()
+                .skip(history.size() - (position.value() - revision.value()))
+                .toList();
+    }
+
+    private static StoreException expired(Revision revision) {
+        return new StoreException(
+                StoreException.Reason.EXPIRED,
+                "this control node's view of the members does not have version " + revision);
     }
 
     /** Ends all watches with 410, and releases the memory. */

@@ -106,6 +106,7 @@ final class ViewCaches implements AutoCloseable {
     private final ResourceStore store;
     private final MemberDirectory members;
     private final MemberObjectSource source;
+    private final ViewPresenter presenter;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final ViewMemory memory;
@@ -119,12 +120,14 @@ final class ViewCaches implements AutoCloseable {
             ResourceStore store,
             MemberDirectory members,
             MemberObjectSource source,
+            ViewPresenter presenter,
             ViewMemory memory,
             InstantSource clock,
             RandomGenerator random) {
         this.store = store;
         this.members = members;
         this.source = source;
+        this.presenter = presenter;
         this.memory = memory;
         this.clock = clock;
         this.random = random;
@@ -168,6 +171,12 @@ final class ViewCaches implements AutoCloseable {
                     });
         }
         return new Opened(cache, warnings, incomplete);
+    }
+
+    /** Returns true if a running cache has a revision. */
+    synchronized boolean has(ResourceType type, Namespace namespace, Revision revision) {
+        Running entry = running.get(new Scope(type, namespace));
+        return entry != null && entry.cache.has(revision);
     }
 
     private Running use(Scope scope, String user) {
@@ -252,7 +261,10 @@ final class ViewCaches implements AutoCloseable {
         }
         names.forEach(member ->
                 entry.feeds.computeIfAbsent(
-                        member, _ -> new MemberFeed(member, scope, entry.cache, source).start()));
+                        member,
+                        _ ->
+                                new MemberFeed(member, scope, entry.cache, source, presenter)
+                                        .start()));
     }
 
     private void sweepWhileUsed() {

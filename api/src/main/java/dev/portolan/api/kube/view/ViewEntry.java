@@ -20,12 +20,10 @@ record ViewEntry(StoredObject object, Optional<Origin> origin) {
      * @param template empty if the federation does not manage the object
      */
     record Origin(ClusterName member, ResourceKey key, Optional<WorkloadRef> template) {
-        /** Returns true for the copy of a Pod or ReplicaSet template. */
+        /** Returns true for the copy of a Pod template. */
         boolean isCopy() {
-            return template.filter(root ->
-                            root.name().equals(key.name())
-                                    && (root.kind().equals("Pod")
-                                            || root.kind().equals("ReplicaSet")))
+            return template.filter(
+                            root -> root.name().equals(key.name()) && root.kind().equals("Pod"))
                     .isPresent();
         }
 

@@ -20,6 +20,7 @@ import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceList;
@@ -133,7 +134,12 @@ final class ViewReadHandler {
                 caches.open(request.kind().type(), request.namespace(), request.caller());
         List<String> warnings = new ArrayList<>(view.warnings());
         if (exact.isEmpty()) {
-            warnings.addAll(syncTemplates(request, view.cache(), consistency(http)));
+            warnings.addAll(
+                    syncTemplates(
+                            request.kind().type(),
+                            request.namespace(),
+                            view.cache(),
+                            consistency(http)));
             if (limit > 0
                     && selectedKey(request).isEmpty()
                     && view.gapIn(selector(request)).isPresent()) {
@@ -173,26 +179,63 @@ final class ViewReadHandler {
         if (viewRevision(request.request()).isEmpty() && namesTemplate(request)) {
             return watches.watch(kind, request.namespace(), request.request());
         }
-        ViewCaches.Opened view = caches.open(kind.type(), request.namespace(), request.caller());
+        // A client may list all namespaces, and then watch one.
+        Namespace scope =
+                viewRevision(request.request())
+                        .filter(revision -> caches.has(kind.type(), Namespace.NONE, revision))
+                        .map(_ -> Namespace.NONE)
+                        .orElse(request.namespace());
+        ViewCaches.Opened view = caches.open(kind.type(), scope, request.caller());
         requireWhole(request, view);
         ViewCache cache = view.cache();
-        ViewCache.Lens lens = lens(request, cache, visible);
+        Namespace namespace = request.namespace();
+        ViewCache.Lens lens =
+                lens(
+                        request,
+                        cache,
+                        visible.and(entry ->
+                                namespace.isNone()
+                                        || namespace.equals(entry.object().key().namespace())));
         return watches.watch(
                 kind,
                 request.request(),
                 new WatchSource() {
                     @Override
                     public ResourceList list(ReadConsistency level) {
-                        var _ = syncTemplates(request, cache, level);
+                        var _ = syncTemplates(kind.type(), scope, cache, level);
                         return select(cache.snapshot(), lens);
                     }
 
                     @Override
                     public ResourceStore.Subscription subscribe(
                             Revision from, WatchListener listener) {
-                        return cache.subscribe(from, lens, listener);
+                        if (isExact(from) || !ViewCache.TEMPLATE_TYPES.contains(kind.type())) {
+                            return cache.subscribe(from, lens, listener);
+                        }
+                        var _ =
+                                syncTemplates(
+                                        kind.type(),
+                                        scope,
+                                        cache,
+                                        new ReadConsistency.NotOlderThan(from));
+                        return cache.subscribeSince(
+                                store.listAt(kind.type(), scope, from), lens, listener);
+                    }
+
+                    @Override
+                    public boolean isExact(Revision revision) {
+                        return revision.isAfter(ViewCache.FIRST_REVISION);
                     }
                 });
+    }
+
+    /** Returns the version of an object in the cache, or {@link Revision#ZERO} if it is gone. */
+    Revision cachedRevision(ResourceRequest request, ResourceKey key) throws InterruptedException {
+        return caches.open(key.type(), key.namespace(), request.caller())
+                .cache()
+                .find(key)
+                .map(entry -> entry.object().revision())
+                .orElse(Revision.ZERO);
     }
 
     /**
@@ -324,14 +367,13 @@ final class ViewReadHandler {
      * warnings.
      */
     private List<String> syncTemplates(
-            ResourceRequest request, ViewCache cache, ReadConsistency consistency) {
-        ResourceType type = request.kind().type();
+            ResourceType type, Namespace namespace, ViewCache cache, ReadConsistency consistency) {
         if (!ViewCache.TEMPLATE_TYPES.contains(type)) {
             return List.of();
         }
         ReadHandler.ReadResult<ResourceList> templates =
                 storeReads.readWithFallback(
-                        consistency, level -> store.list(type, request.namespace(), level));
+                        consistency, level -> store.list(type, namespace, level));
         cache.setTemplates(templates.value());
         return templates.warnings();
     }

@@ -19,4 +19,12 @@ public interface WatchSource {
      *     known
      */
     ResourceStore.Subscription subscribe(Revision from, WatchListener listener);
+
+    /**
+     * Returns false for an event's revision that marks no exact place in the stream. A bookmark
+     * then follows at once.
+     */
+    default boolean isExact(Revision revision) {
+        return true;
+    }
 }

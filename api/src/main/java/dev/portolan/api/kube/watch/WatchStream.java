@@ -151,6 +151,9 @@ final class WatchStream implements WatchEventSource {
             if (signal.isPresent() && !handle(signal.get(), sink)) {
                 return;
             }
+            if (signal.isPresent() && !source.isExact(lastRevision) && signals.isEmpty()) {
+                nextBookmark = now;
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.view;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
@@ -31,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Members whose objects, streams and answers a test controls. */
@@ -112,15 +115,14 @@ final class FakeMembers implements MemberObjectSource {
 
     /** Sets the phase of a pod in the namespace default, before any watch has started. */
     void setPhase(String member, String name, String phase) {
+        edit(member, name, root -> root.withObject("/status").put("phase", phase));
+    }
+
+    void edit(String member, String name, Consumer<ObjectNode> change) {
         objects.computeIfPresent(
                 member + new ResourceKey(ResourceType.PODS, Namespace.of("default"), name),
                 (_, pod) ->
-                        new MemberObject(
-                                pod.member(),
-                                pod.content()
-                                        .edit(root ->
-                                                root.withObject("/status").put("phase", phase)),
-                                pod.template()));
+                        new MemberObject(pod.member(), pod.content().edit(change), pod.template()));
     }
 
     void putCopy(String member, ResourceKey key, Document content) {
@@ -247,6 +249,11 @@ final class FakeMembers implements MemberObjectSource {
 
         EndlessStream(int chunkBytes) {
             this.chunkBytes = chunkBytes;
+        }
+
+        @Override
+        public int status() {
+            return 200;
         }
 
         @Override

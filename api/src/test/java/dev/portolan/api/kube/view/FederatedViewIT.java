@@ -7,6 +7,7 @@ import static dev.portolan.api.kube.view.ViewFixture.PODS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
@@ -84,6 +85,38 @@ class FederatedViewIT {
     }
 
     @Test
+    void aWatchOfOneNamespaceContinuesFromAListOfAll() {
+        String version = view.get(ADMIN, "/api/v1/pods").text("metadata", "resourceVersion");
+        members.putPod("alpha", "other", "a", "Deployment", "web");
+        members.putPod("alpha", "default", "b", "Deployment", "web");
+
+        List<String> events = view.watch(ANN, PODS + "?resourceVersion=" + version);
+
+        await().untilAsserted(() -> assertThat(events).containsExactly("ADDED b.alpha"));
+    }
+
+    @Test
+    void aWatchContinuesFromTheVersionOfATemplate() {
+        String pod =
+                "{\"metadata\": {\"name\": \"%s\"}, \"spec\": {\"containers\": [{\"name\": \"a\","
+                    + " \"image\": \"a\"}]}}";
+        view.create(PODS, pod.formatted("gone"));
+        String version =
+                view.create(PODS, pod.formatted("seen")).text("metadata", "resourceVersion");
+        view.create(PODS, pod.formatted("new"));
+        var _ = view.call(ADMIN, "DELETE", PODS + "/gone", "");
+        members.putPod("alpha", "default", "a", "Deployment", "web");
+
+        List<String> events =
+                view.watch(ANN, PODS + "?allowWatchBookmarks=true&resourceVersion=" + version);
+
+        await().untilAsserted(() ->
+                assertThat(events).containsExactly("DELETED gone", "ADDED new", "ADDED a.alpha"));
+        view.create(PODS, pod.formatted("later"));
+        await().untilAsserted(() -> assertThat(events).endsWith("ADDED later", "BOOKMARK "));
+    }
+
+    @Test
     void laterPagesOmitARevokedMember() {
         view.allowPlace("memberclusters/system", "alpha");
         List.of("a", "b", "c").forEach(name -> members.putPod("alpha", "default", name, "", ""));
@@ -152,6 +185,7 @@ class FederatedViewIT {
                         view.store,
                         new MemberDirectory(view.store),
                         members,
+                        new ViewPresenter(view.store, KindRegistry.federation()),
                         new ViewMemory(100_000),
                         InstantSource.system(),
                         new Random(1))) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests who may reach which pod, and the bounds of pod streams. */
@@ -55,7 +56,8 @@ class MemberPodAccessIT {
         assertThat(view.names(ADMIN, PODS)).hasSize(4);
         for (String path :
                 List.of(PODS + "/own.alpha", "/api/v1/namespaces/kube-system/pods/dns.alpha")) {
-            for (String subresource : List.of("", "/log", "/exec", "/attach", "/portforward")) {
+            for (String subresource :
+                    List.of("", "/log", "/exec", "/attach", "/portforward", "/proxy/a")) {
                 assertThat(view.get(ANN, path + subresource).text("reason"))
                         .as(path + subresource)
                         .isEqualTo("NotFound");
@@ -79,11 +81,130 @@ class MemberPodAccessIT {
                     .contains("lacks the verb \"place\"");
         }
         assertThat(status(ANN, "DELETE", PODS + "/web.beta")).isEqualTo(403);
-        assertThat(status(ANN, "PATCH", PODS + "/web.alpha")).isEqualTo(405);
+        assertThat(status(ANN, "PATCH", PODS + "/web.beta")).isEqualTo(403);
+        assertThat(status(ANN, "GET", PODS + "/web.beta/proxy/")).isEqualTo(403);
+        assertThat(status(ANN, "PATCH", PODS + "/web.alpha/status")).isEqualTo(403);
         assertThat(status(ANN, "DELETE", PODS + "/web.alpha?dryRun=All")).isEqualTo(200);
         assertThat(members.deleted).isEmpty();
         assertThat(status(ANN, "DELETE", PODS + "/web.alpha")).isEqualTo(200);
         assertThat(members.deleted).extracting(ResourceKey::name).containsExactly("web");
+    }
+
+    @Test
+    void aUserChangesOnlyTheLabelsAndAnnotationsOfAPod() {
+        view.allowPlace("memberclusters", "alpha");
+        for (String refused :
+                List.of(
+                        "{\"spec\": {\"nodeName\": \"x\"}}",
+                        "{\"metadata\": {\"finalizers\": [\"a/b\"]}}",
+                        "{\"metadata\": {\"ownerReferences\": [{\"uid\": \"x\"}]}}",
+                        "{\"metadata\": {\"labels\": {\"portolan.dev/federation\": \"x\"}}}")) {
+            assertThat(
+                            ((ApiResponse.Buffered)
+                                            view.call(ANN, "PATCH", PODS + "/web.alpha", refused))
+                                    .code())
+                    .as(refused)
+                    .isIn(400, 403);
+        }
+        assertThat(members.writes).isEmpty();
+
+        var _ =
+                view.call(
+                        ANN,
+                        "PATCH",
+                        PODS + "/web.alpha",
+                        "{\"metadata\": {\"labels\": {\"a\": \"b\", \"portolan.dev/cluster\":"
+                            + " null}}}");
+
+        assertThat(members.writes)
+                .singleElement()
+                .satisfies(patch ->
+                        assertThat(patch.at("metadata", "labels")).hasToString("{\"a\":\"b\"}"));
+    }
+
+    @Test
+    void aPodUnderAQuotaKeepsItsControllerAndItsSize() {
+        view.allowPlace("memberclusters", "alpha");
+        members.edit(
+                "alpha",
+                "web",
+                root ->
+                        root.withArray("/metadata/ownerReferences")
+                                .addObject()
+                                .put("controller", true)
+                                .put("kind", "ReplicaSet")
+                                .put("name", "app-1"));
+        String release = "{\"metadata\": {\"ownerReferences\": null}}";
+        var _ = view.call(ANN, "PATCH", PODS + "/web.alpha", release);
+        assertThat(members.writes.removeFirst().annotations())
+                .containsKey("portolan.dev/released-from");
+
+        view.create(
+                "/apis/portolan.dev/v1alpha1/namespaces/default/placementquotas",
+                "{\"metadata\": {\"name\": \"q\"}, \"spec\": {\"hard\": {\"pods\": \"1\"}}}");
+        view.create(
+                "/apis/rbac.authorization.k8s.io/v1/clusterroles",
+                "{\"metadata\": {\"name\": \"resize\"}, \"rules\": [{\"apiGroups\": [\"\"],"
+                    + " \"resources\": [\"pods/resize\"], \"verbs\": [\"patch\"]}]}");
+        view.bind("resize");
+
+        for (String subresource : List.of("", "/resize")) {
+            assertThat(
+                            ((ApiResponse.Buffered)
+                                            view.call(
+                                                    ANN,
+                                                    "PATCH",
+                                                    PODS + "/web.alpha" + subresource,
+                                                    release))
+                                    .body())
+                    .asString()
+                    .contains("PlacementQuota");
+        }
+        members.edit(
+                "alpha",
+                "web",
+                root -> {
+                    root.withObject("/metadata/labels").put("app", "a");
+                    root.withObject("/metadata/ownerReferences/0").put("kind", "CloneSet");
+                });
+        assertThat(
+                        ((ApiResponse.Buffered)
+                                        view.call(
+                                                ANN,
+                                                "PATCH",
+                                                PODS + "/web.alpha",
+                                                "{\"metadata\": {\"labels\": {\"app\": null}}}"))
+                                .code())
+                .isEqualTo(403);
+        assertThat(members.writes).isEmpty();
+    }
+
+    @Test
+    void aReleasedPodIsVisibleOnlyInTheNamespaceThatReleasedIt() {
+        String uid = view.get(ADMIN, "/api/v1/namespaces/default").uid();
+        Map.of("alpha", uid, "beta", "earlier")
+                .forEach((member, namespace) ->
+                        members.edit(
+                                member,
+                                "own",
+                                root ->
+                                        root.withObject("/metadata/annotations")
+                                                .put(
+                                                        ReleasedPods.ANNOTATION,
+                                                        namespace + " apps/v1 Deployment app")));
+
+        assertThat(view.names(ANN, PODS)).containsExactly("own.alpha", "web.alpha", "web.beta");
+    }
+
+    @Test
+    void aProxyPathCannotLeaveThePod() {
+        for (String path :
+                List.of(
+                        "/web.alpha/proxy/../exec",
+                        "/web.alpha/proxy/a/%2e%2e/%2E%2E/log",
+                        "/web.alpha:80%3Fa/proxy/")) {
+            assertThat(status(ADMIN, "GET", PODS + path)).as(path).isEqualTo(400);
+        }
     }
 
     @Test

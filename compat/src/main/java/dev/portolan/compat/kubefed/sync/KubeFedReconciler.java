@@ -103,6 +103,11 @@ public final class KubeFedReconciler {
             return Outcome.DONE;
         }
         StoredObject object = found.get();
+        if (Ownership.needsFinalizer(key.type())
+                && ObjectFields.isTerminating(object.content())
+                && !Ownership.hasFinalizer(object.content(), Ownership.FINALIZER)) {
+            return Outcome.DONE; // Admission has checked only what it owned when it was deleted.
+        }
         var context = new StoreContext(store, reads, Map.of());
         var natives = new NativeObjects(object.content(), context, kinds.get(), client);
         if (key.type().equals(KubeFedNames.CLUSTERS)) {

@@ -7,6 +7,7 @@ import dev.portolan.dns.wire.ReplyEncoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A responder that answers query packets like a listener, but without sockets, and without the
@@ -55,12 +56,31 @@ public final class InProcessResponder {
     public void answer(
             byte[] packet, InetSocketAddress client, DnsTransport transport, Output output)
             throws IOException {
+        answer(packet, client, transport, UnaryOperator.identity(), output);
+    }
+
+    /**
+     * Like {@link #answer}, but no plugin looks up a further name, such as the target of an alias.
+     */
+    public void answerWithoutLookups(
+            byte[] packet, InetSocketAddress client, DnsTransport transport, Output output)
+            throws IOException {
+        answer(packet, client, transport, QueryResponder.RoutedQuery::withoutLookups, output);
+    }
+
+    private void answer(
+            byte[] packet,
+            InetSocketAddress client,
+            DnsTransport transport,
+            UnaryOperator<QueryResponder.RoutedQuery> restriction,
+            Output output)
+            throws IOException {
         long receivedNanos = System.nanoTime();
         ReplyEncoder encoder = encoders.acquire();
         try {
             QueryDecoder.Result decoded = QueryDecoder.decode(packet, packet.length);
             Optional<QueryResponder.RoutedQuery> maybeRouted =
-                    responder.prepare(decoded, client, local, transport);
+                    responder.prepare(decoded, client, local, transport).map(restriction);
             if (maybeRouted.isPresent()
                     && transport == DnsTransport.TCP
                     && maybeRouted.get().isTransfer()) {

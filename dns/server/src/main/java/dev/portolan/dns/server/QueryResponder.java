@@ -78,6 +78,20 @@ final class QueryResponder {
             Optional<ZoneRouter.Route> route,
             Reply refusal,
             List<EdnsOption> options) {
+        RoutedQuery withoutLookups() {
+            return new RoutedQuery(
+                    query,
+                    connectionInfo,
+                    router,
+                    route.map(found ->
+                            new ZoneRouter.Route(
+                                    found.chain(),
+                                    found.request()
+                                            .withResolver(Request.InternalResolver.REFUSE_ALL))),
+                    refusal,
+                    options);
+        }
+
         RoutedQuery with(EdnsOption added) {
             List<EdnsOption> extended = new ArrayList<>(options);
             extended.add(added);

@@ -81,7 +81,8 @@ record ClusterDigest(
                 List.of(
                         member.spec().provider(),
                         member.spec().region(),
-                        member.spec().zones().toString()),
+                        member.spec().zones().toString(),
+                        member.status().kubernetesVersion()),
                 member.spec().storageClasses(),
                 member.status().apis(),
                 member.status().storage().stream().map(MemberStorageClass::name).sorted().toList(),

@@ -14,6 +14,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.DefaultServiceAccount;
 import dev.portolan.model.workload.DeviceRequest;
+import dev.portolan.model.workload.NewerField;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.ObjectReferences;
 import dev.portolan.model.workload.PodTraits;
@@ -127,9 +128,7 @@ public record WorkloadReader(
                         traits,
                         // A stored definition follows its objects, so no member has to serve them
                         // yet.
-                        customKind.isPresent()
-                                ? Set.of()
-                                : Set.of(object.apiVersion() + "/" + object.kind()),
+                        customKind.isPresent() ? Set.of() : apisOf(object),
                         hasPods ? volumes(object, references) : List.of(),
                         ServiceRef.calledBy(object),
                         ownServices.stream()
@@ -311,5 +310,12 @@ public record WorkloadReader(
                         new ResourceKey(
                                 ResourceType.SERVICES, service.namespace(), service.name())));
         return List.copyOf(keys);
+    }
+
+    private static Set<String> apisOf(Document object) {
+        String kind = object.apiVersion() + "/" + object.kind();
+        return NewerField.parse(object.text("metadata", "annotations", NewerField.ANNOTATION))
+                .map(field -> Set.of(kind, field.toString()))
+                .orElseGet(() -> Set.of(kind));
     }
 }

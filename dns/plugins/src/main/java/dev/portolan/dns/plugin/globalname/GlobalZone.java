@@ -92,6 +92,10 @@ final class GlobalZone {
      */
     Optional<Reply> findReferralOrDname(Query query, DomainName zone) {
         List<String> labels = query.name().labelsBelow(zone);
+        if (isNameServer(query.name())) {
+            return Optional
+                    .empty(); // No tenant's record above it may redirect the Corefile's name.
+        }
         DomainName name = zone;
         for (int remainingLabels = labels.size();
                 remainingLabels >= 0 && exists(name, zone);

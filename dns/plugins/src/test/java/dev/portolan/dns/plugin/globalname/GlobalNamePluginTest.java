@@ -252,6 +252,19 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
     }
 
     @Test
+    void aTenantsAliasAboveANameServerDoesNotRedirectIt() {
+        put(
+                ResourceType.DNS_ENDPOINTS,
+                SHOP,
+                "apex",
+                """
+                "spec": {"endpoints": [{"dnsName": "example.org", "recordType": "DNAME", "targets": ["evil.net"]}]}
+                """);
+        assertThat(resolve("www", RecordType.CNAME).answers()).hasSize(2);
+        assertThat(rdata(resolve("ns1", RecordType.A).answers())).containsExactly("192.0.2.53");
+    }
+
+    @Test
     void toleratesHugeWeightsAndHostNameGateways() {
         exportFromThreeClusters();
         put(
