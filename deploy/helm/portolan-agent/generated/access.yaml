@@ -21,7 +21,7 @@ rules:
   # Propagation
   - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch, delete]}
   - apiGroups: [""]
-    resources: [pods, replicationcontrollers, configmaps, secrets, services, serviceaccounts, persistentvolumeclaims, persistentvolumes]
+    resources: [pods, podtemplates, replicationcontrollers, configmaps, secrets, services, serviceaccounts, persistentvolumeclaims, persistentvolumes]
     verbs: [get, list, watch, create, patch, delete]
   - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets, replicasets], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [get, list, watch, create, patch, delete]}
@@ -31,11 +31,12 @@ rules:
   - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [resource.k8s.io], resources: [deviceclasses, resourceclaims, resourceclaimtemplates], verbs: [get, list, watch, create, patch, delete]}
   - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [get, list, watch, create, patch, delete]}
-  # kubectl logs, exec, attach, cp, port-forward, debug and top, and evictions, through the control cluster
+  # kubectl logs, exec, attach, cp, port-forward, debug and top, evictions, resizes and proxies, through the control cluster
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [pods/exec, pods/attach, pods/portforward], verbs: [get, create]}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
-  - {apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods/ephemeralcontainers, pods/resize], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods/proxy], verbs: [get, create, update, patch, delete]}
   - {apiGroups: [metrics.k8s.io], resources: [nodes, pods], verbs: [list]}
   # Conversion webhooks of custom kinds
   - {apiGroups: [""], resources: [services/proxy], verbs: [create]}

@@ -196,13 +196,15 @@ public final class CrdParser {
             Schema text = Schema.Scalar.of(Schema.Scalar.Type.STRING);
             fields.put(
                     "apiVersion",
-                    SchemaField.of(text, "Group and version of the schema of this object."));
+                    SchemaField.of(
+                            text,
+                            "APIVersion defines the group and version of this object's schema."));
             fields.put("kind", SchemaField.of(text, "The kind of this object."));
             fields.put(
                     "metadata",
                     SchemaField.of(
                             KubernetesSchemas.ref(KubernetesSchemas.OBJECT_META),
-                            "Standard object metadata, such as the name and labels."));
+                            "Standard object's metadata, such as the name and labels."));
             if (declared instanceof ObjectSchema objectSchema) {
                 objectSchema.fields().forEach(fields::putIfAbsent);
                 return new ObjectSchema(

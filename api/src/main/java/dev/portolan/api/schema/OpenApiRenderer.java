@@ -87,7 +87,7 @@ final class OpenApiRenderer {
     private void addKind(ServedKind kind) {
         ObjectNode schema = writer.write(kind.schema().resolved());
         kind.applied().ifPresent(applied -> describeAsWritten(applied.schema().json(), schema));
-        schema.put("description", kind.description());
+        ResponseJson.putUnlessEmpty(schema, "description", kind.description());
         putGroupVersionKind(
                 kind, kind.kind(), schema.putArray("x-kubernetes-group-version-kind").addObject());
         schemas.put(kind.definitionName(), schema);

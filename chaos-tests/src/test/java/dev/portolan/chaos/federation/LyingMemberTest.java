@@ -8,6 +8,7 @@ import com.google.common.collect.Streams;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.agent.AgentObjects;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -283,5 +285,78 @@ final class LyingMemberTest {
                                     .get(Manifests.workload(application))
                                     .isPresent());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pod", "orphan", "old term"})
+    void aMemberThatNoPolicySelectsHoldsUpNoMoveAndLearnsNoTemplate(
+            String lie, @TempDir Path directory) {
+        var federation = new VirtualFederation(1, directory);
+        federation.play(
+                new Act.Join(LIAR, "aws", List.of(4)),
+                Act.cordon(LIAR),
+                new Act.Apply("files"),
+                new Act.Edit(
+                        Manifests.policy("files"),
+                        "/spec/clusterAffinity",
+                        "{\"exclude\": [\"" + LIAR + "\"]}"),
+                new Act.Edit(Manifests.policy("files"), "/spec/volumeAffinity", "\"None\""),
+                new Act.Wait(30));
+        ResourceKey files = Manifests.workload("files");
+        String first =
+                Manifests.MEMBERS.stream()
+                        .filter(name -> federation.member(name).get(files).isPresent())
+                        .findFirst()
+                        .orElseThrow();
+        Document copy = federation.member(first).get(files).orElseThrow().content();
+        federation.play(new Act.ChangeLeader(3), new Act.Wait(30));
+        VirtualMember liar = federation.member(LIAR);
+        liar.lies = true;
+        liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
+        forge(liar, lie, copy, federation.member(first));
+
+        federation.play(new Act.Wait(20), Act.drain(first), new Act.Wait(120));
+
+        assertThat(Manifests.MEMBERS)
+                .filteredOn(name -> !name.equals(first))
+                .anyMatch(name -> federation.member(name).get(files).isPresent());
+        assertThat(liar.get(files).isPresent()).isEqualTo(lie.equals("old term"));
+        assertThat(federation.operator.get(files).orElseThrow().at("status", "replicas").asInt())
+                .isEqualTo(1);
+        assertThat(federation.operator.get(files).orElseThrow().toJson()).doesNotContain(LIAR);
+    }
+
+    private static void forge(VirtualMember liar, String lie, Document copy, VirtualMember victim) {
+        ResourceType type =
+                switch (lie) {
+                    case "pod" -> ResourceType.PODS;
+                    case "orphan" -> ResourceType.REPLICA_SETS;
+                    default -> ResourceType.DEPLOYMENTS;
+                };
+        StoredObject original =
+                victim.list(type).stream()
+                        .filter(object -> object.key().name().startsWith("files"))
+                        .findFirst()
+                        .orElseThrow();
+        liar.put(
+                original.key(),
+                forged -> {
+                    forged.setAll(original.content().mutableCopy());
+                    ObjectNode metadata =
+                            forged.withObject("/metadata").remove(List.of("ownerReferences"));
+                    switch (lie) {
+                        case "pod" -> {
+                            ObjectSkeleton.addOwner(forged, copy).put("controller", true);
+                            metadata.putArray("finalizers")
+                                    .add("example.com/outlast-the-garbage-collector");
+                        }
+                        case "orphan" ->
+                                metadata.withObject("/annotations")
+                                        .put(ManagedMetadata.CONTENT_DIGEST, "forged");
+                        default ->
+                                metadata.withObject("/annotations")
+                                        .put(ManagedMetadata.REVISION, "999999999999");
+                    }
+                });
     }
 }

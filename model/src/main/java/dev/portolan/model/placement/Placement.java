@@ -266,6 +266,18 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     .map(UnhealthyMember::cluster)
                     .toList();
         }
+
+        /**
+         * Returns the clusters that report the workload, or that a remembered decision has given it
+         * to.
+         */
+        public Stream<ClusterName> mentionedClusters() {
+            return Stream.concat(
+                    clusters.stream().map(ClusterStatus::cluster),
+                    history.stream()
+                            .flatMap(decision -> decision.clusters().stream())
+                            .map(ClusterReplicas::cluster));
+        }
     }
 
     /**

@@ -2,8 +2,13 @@ package dev.portolan.propagation.apply;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.ExpressionCostException;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -12,6 +17,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.OrphanFinalizer;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.HashSet;
 import java.util.List;
@@ -94,6 +100,43 @@ public record DesiredState(
     /** Returns the members to which an object goes. */
     public Set<ClusterName> membersOf(ResourceKey key) {
         return byKey.find(key).map(desired -> desired.shares().keySet()).orElse(Set.of());
+    }
+
+    /**
+     * Returns true if a member may have pods of a placed workload that no copy accounts for: the
+     * Placement mentions the member, its policy selects it, or the state may have been lost.
+     */
+    public boolean mayHaveRunIn(ResourceKey key, ClusterName member) {
+        return membersOf(key).contains(member)
+                || control().isStale()
+                || byKey.find(key)
+                        .flatMap(desired ->
+                                templates.apply(Placement.key(WorkloadRef.of(desired.template()))))
+                        .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read))
+                        .filter(placement ->
+                                placement.status().mentionedClusters().anyMatch(member::equals)
+                                        || isSelected(member, placement))
+                        .isPresent();
+    }
+
+    private boolean isSelected(ClusterName member, Placement placement) {
+        try {
+            return placement
+                    .policyKey()
+                    .flatMap(templates)
+                    .flatMap(
+                            policy -> ObjectFields.tryRead(policy.content(), PlacementPolicy::read))
+                    .flatMap(policy ->
+                            templates
+                                    .apply(MemberCluster.key(member))
+                                    .flatMap(stored ->
+                                            ObjectFields.tryRead(
+                                                    stored.content(), MemberCluster::read))
+                                    .map(policy.spec()::allows))
+                    .orElse(false);
+        } catch (ExpressionCostException _) {
+            return false; // The scheduler does not use such a member either.
+        }
     }
 
     /** Returns the Namespace and the CustomResourceDefinition that an object may need. */

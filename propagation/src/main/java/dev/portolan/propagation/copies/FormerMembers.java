@@ -2,8 +2,6 @@ package dev.portolan.propagation.copies;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -13,7 +11,6 @@ import dev.portolan.propagation.observe.MemberView;
 
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Finds the members that may still run a workload, although this leader has not seen them yet, or
@@ -35,7 +32,7 @@ final class FormerMembers {
             return List.of();
         }
         return snapshot.placementOf(key).stream()
-                .flatMap(placement -> mentionedIn(placement.status()))
+                .flatMap(placement -> placement.status().mentionedClusters())
                 .distinct()
                 .filter(name -> !desired.shares().containsKey(name))
                 .filter(name ->
@@ -48,14 +45,6 @@ final class FormerMembers {
                                                 key.namespace()))
                                 .isPresent())
                 .toList();
-    }
-
-    private static Stream<ClusterName> mentionedIn(Placement.Status status) {
-        return Stream.concat(
-                status.clusters().stream().map(Placement.ClusterStatus::cluster),
-                status.history().stream()
-                        .flatMap(decision -> decision.clusters().stream())
-                        .map(ClusterReplicas::cluster));
     }
 
     /** The stored condition holds until this leader has probed the member. */

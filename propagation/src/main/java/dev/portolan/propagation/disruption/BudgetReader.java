@@ -14,6 +14,8 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.DisruptionBudget;
 import dev.portolan.propagation.apply.BudgetShare;
 import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.ManifestCache;
+import dev.portolan.propagation.apply.OverrideFailure;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.MemberView;
 
@@ -109,6 +111,39 @@ record BudgetReader(
     }
 
     /** Without a policy, the shares tell: those of a duplicated workload exceed its count. */
+    /**
+     * Returns true while a member that takes writes has yet to enforce a new generation, so that
+     * the status must not claim it.
+     */
+    boolean awaitsEdit(FederatedBudget budget, ManifestCache manifests) {
+        Document content = template.content();
+        return content.at("status", "observedGeneration").asLong()
+                        < content.at("metadata", "generation").asLong()
+                && budget.copies().stream()
+                        .filter(BudgetCopy::isWritable)
+                        .anyMatch(copy -> !hasObservedManifest(copy, manifests));
+    }
+
+    private boolean hasObservedManifest(BudgetCopy copy, ManifestCache manifests) {
+        Document live = copy.live();
+        try {
+            return live.at("status", "observedGeneration").asLong()
+                            >= live.at("metadata", "generation").asLong(1)
+                    && snapshot.desired(template.key())
+                            .flatMap(desired ->
+                                    snapshot.members()
+                                            .find(copy.member())
+                                            .map(member ->
+                                                    manifests.isSourceOf(
+                                                            live,
+                                                            desired.in(copy.member()),
+                                                            member.cluster())))
+                            .orElse(true);
+        } catch (OverrideFailure _) {
+            return true; // Propagation reports the failure.
+        }
+    }
+
     private boolean divides(Placement placement) {
         return placement
                 .policyKey()

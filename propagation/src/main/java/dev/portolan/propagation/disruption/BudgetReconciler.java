@@ -20,6 +20,7 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.DisruptionBudget;
 import dev.portolan.propagation.apply.BudgetShare;
 import dev.portolan.propagation.apply.CopyKey;
+import dev.portolan.propagation.apply.ManifestCache;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -202,7 +203,10 @@ public final class BudgetReconciler implements Reconciler<ResourceKey> {
         List<Write> status =
                 budget
                         .withStatus(now)
-                        .filter(_ -> !leader.isOutdated(reader.snapshot(), key))
+                        .filter(_ ->
+                                !leader.isOutdated(reader.snapshot(), key)
+                                        && !reader.awaitsEdit(
+                                                budget, new ManifestCache(leader.federation())))
                         .<Write>map(next -> Write.update(key, next, reader.template().revision()))
                         .stream()
                         .toList();

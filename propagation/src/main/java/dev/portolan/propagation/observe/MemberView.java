@@ -15,7 +15,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
-import dev.portolan.propagation.apply.ClaimRetention;
 import dev.portolan.propagation.apply.ControlFinding;
 import dev.portolan.propagation.apply.MemberFacts;
 import dev.portolan.propagation.apply.PodEvidence;
@@ -96,10 +95,12 @@ public record MemberView(
         pods = PersistentMap.copyOf(pods);
     }
 
-    /** Returns true if the member shows a copy that it was not given, which has no report. */
+    /**
+     * Returns true for a copy without a report: one that the member was not given, or that is
+     * stopped for good.
+     */
     public boolean showsUnaccountedCopy(ResourceKey key) {
-        Document copy = managedObjects.get(key);
-        return copy != null && !workloads.containsKey(key) && !ClaimRetention.isStopped(copy);
+        return managedObjects.containsKey(key) && !workloads.containsKey(key);
     }
 
     /** The part of a view that comes from the member's objects. */

@@ -271,7 +271,7 @@ final class MemberViewUpdater {
     private void updateWorkload(ResourceKey key) {
         adoptable.onStrayChanged(
                 key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
-        orphans.update(key, input.desiredState().byKey().find(key), input.snapshot());
+        orphans.update(key, input.desiredState(), member, input.snapshot());
         Map<ResourceKey, PodGroup> all = pods.ownedBy(key);
         boolean isPlaced = !all.isEmpty() && isPlaced(key);
         // The pods of other workloads are only counted, so a change of one visits no other.
@@ -353,10 +353,12 @@ final class MemberViewUpdater {
     private boolean isPlaced(ResourceKey rootOwner) {
         return input.desiredState().byKey().containsKey(rootOwner)
                 && (managedObjects.containsKey(rootOwner)
-                        || input.snapshot()
-                                .find(rootOwner)
-                                .map(MemberViewUpdater::isTerminatingCopy)
-                                .orElseGet(() -> input.snapshot().findPods(rootOwner).isEmpty()));
+                        || (input.snapshot()
+                                        .find(rootOwner)
+                                        .map(MemberViewUpdater::isTerminatingCopy)
+                                        .orElseGet(() ->
+                                                input.snapshot().findPods(rootOwner).isEmpty())
+                                && input.desiredState().mayHaveRunIn(rootOwner, member)));
     }
 
     private static boolean isTerminatingCopy(Document object) {
@@ -383,7 +385,9 @@ final class MemberViewUpdater {
         return (!desired.byKey().containsKey(key) && !JobOutcome.appliesTo(key.type()))
                 || desired.membersOf(key).contains(member)
                 || desired.control().isStale()
-                || ManagedMetadata.mayBeOfLostState(copy, desired.control())
+                || ManagedMetadata.predatesResume(copy, desired.control())
+                || (ManagedMetadata.mayBeOfLostState(copy, desired.control())
+                        && desired.mayHaveRunIn(key, member))
                 || Removal.find(ManagedMetadata.templateOf(key, copy), desired.templates())
                         .flatMap(removal -> removal.causeIn(member))
                         .isPresent();

@@ -5,12 +5,14 @@ import com.google.common.collect.SetMultimap;
 
 import dev.portolan.members.informer.MemberSnapshot;
 import dev.portolan.members.informer.OrphanedPods;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.LabelSelector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.propagation.apply.DesiredObject;
+import dev.portolan.propagation.apply.DesiredState;
 
 import java.util.Optional;
 import java.util.Set;
@@ -43,9 +45,18 @@ final class OrphanIndex {
         return Optional.of(workload).filter(_ -> hadOrphans);
     }
 
-    void update(ResourceKey workload, Optional<DesiredObject> desired, MemberSnapshot snapshot) {
+    void update(
+            ResourceKey workload,
+            DesiredState desired,
+            ClusterName member,
+            MemberSnapshot snapshot) {
+        // The copy that adopts them discloses the template, so forged orphans must not attract one.
         boolean adopts =
-                desired.filter(_ -> orphansByWorkload.containsKey(workload))
+                desired.byKey()
+                        .find(workload)
+                        .filter(_ ->
+                                orphansByWorkload.containsKey(workload)
+                                        && desired.mayHaveRunIn(workload, member))
                         .flatMap(OrphanIndex::selectorOf)
                         .filter(selector ->
                                 orphansByWorkload.get(workload).stream()

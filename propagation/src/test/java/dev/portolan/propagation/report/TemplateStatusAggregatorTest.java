@@ -133,17 +133,20 @@ class TemplateStatusAggregatorTest {
     }
 
     /**
-     * One member alone satisfies {@code spec.replicas}, so {@code observedGeneration} is held back
-     * to keep {@code kubectl rollout status} waiting.
+     * One member alone satisfies {@code spec.replicas}, so {@code observedGeneration} or a count is
+     * held back to keep {@code kubectl rollout status} waiting.
      */
     @Test
     void duplicatedRolloutIsIncompleteUntilAllMembersFinish() {
         given(ResourceType.DEPLOYMENTS, ROLLED_OUT, "");
         assertThat(status("/observedGeneration")).isEmpty();
         given(ResourceType.STATEFUL_SETS, ROLLED_OUT, "'readyReplicas': 2, 'updatedReplicas': 1");
-        assertThat(status("/observedGeneration")).isEmpty();
-        report(LON, ROLLED_OUT);
         assertThat(status("/observedGeneration")).isEqualTo("1");
+        assertThat(status("/updatedReplicas")).isEqualTo("1");
+        report(LON, "'readyReplicas': 1, 'updatedReplicas': 2");
+        assertThat(status("/readyReplicas")).isEqualTo("1");
+        report(LON, ROLLED_OUT);
+        assertThat(status("/readyReplicas")).isEqualTo("2");
     }
 
     /** Helm 4 and Flux wait while {@code status.replicas} exceeds {@code spec.replicas}. */
@@ -219,7 +222,7 @@ class TemplateStatusAggregatorTest {
                 "'lastScheduleTime': '2026-01-01T00:00:00Z'",
                 "'lastScheduleTime': '2026-01-02T00:00:00Z', 'active': [{'name': 'run'}]");
         assertThat(status("/lastScheduleTime")).startsWith("2026-01-02");
-        assertThat(status("/active/0/name")).isEqualTo("run");
+        assertThat(status("/active/0/name")).isEqualTo("run.lon");
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.schema.OpenApiDocuments;
 import dev.portolan.model.resource.Document;
 
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -26,6 +27,24 @@ final class OpenApiV2 {
 
     private static final Set<String> SCALAR_TYPES =
             Set.of("string", "integer", "number", "boolean");
+
+    private static final List<String> CONSTRAINTS =
+            List.of(
+                    "enum",
+                    "pattern",
+                    "minimum",
+                    "maximum",
+                    "exclusiveMinimum",
+                    "exclusiveMaximum",
+                    "multipleOf",
+                    "minLength",
+                    "maxLength",
+                    "minItems",
+                    "maxItems",
+                    "minProperties",
+                    "maxProperties",
+                    "title",
+                    "example");
 
     private OpenApiV2() {}
 
@@ -79,6 +98,10 @@ final class OpenApiV2 {
         String type = v3.path("type").asText();
         boolean preservesUnknownFields =
                 v3.path(EXTENSION_PREFIX + "preserve-unknown-fields").asBoolean();
+        CONSTRAINTS.forEach(name -> v3.optional(name).ifPresent(value -> v2.set(name, value)));
+        if (preservesUnknownFields && v3.has(EXTENSION_PREFIX + "group-version-kind")) {
+            return v2.retain(EXTENSION_PREFIX + "group-version-kind").put("type", "object");
+        }
         if (v3.path("nullable").asBoolean() || preservesUnknownFields) {
             return v2;
         }

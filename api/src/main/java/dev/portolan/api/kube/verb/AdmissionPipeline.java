@@ -60,7 +60,7 @@ final class AdmissionPipeline {
      *
      * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
      */
-    record Decoded(ObjectNode object, List<String> warnings) {}
+    record Decoded(ObjectNode object, List<String> unknownFields, List<String> warnings) {}
 
     /**
      * Parses the object of a create or an update. {@code fieldValidation} decides on repeated
@@ -117,13 +117,14 @@ final class AdmissionPipeline {
             ObjectValidation.requireDecodable(kind, object, report, request);
         }
         if (report.unknownFields().isEmpty()) {
-            return new Decoded(object, List.of());
+            return new Decoded(object, List.of(), List.of());
         }
         List<String> warnings = warningsOf(report.warnings(), request);
         return new Decoded(
                 kind.applied().isPresent()
                         ? object
                         : SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(),
+                report.unknownFields(),
                 warnings);
     }
 

@@ -26,6 +26,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The handler for server-side apply. It creates the object or merges the applied configuration into
@@ -70,9 +71,18 @@ final class ApplyHandler {
         MetadataRules.reconcileWithPath(request, request.name(), body);
         requireNoManagedFields(body);
         // As in Kubernetes, an apply refuses unknown fields whatever fieldValidation says.
-        ApiRequest strict = request.request().withParameter("fieldValidation", "Strict");
-        ObjectNode config =
-                AdmissionPipeline.decode(request.requestedKind(), body, strict).object();
+        ApiRequest lenient = request.request().withParameter("fieldValidation", "Ignore");
+        AdmissionPipeline.Decoded decoded =
+                AdmissionPipeline.decode(request.requestedKind(), body, lenient);
+        if (!decoded.unknownFields().isEmpty()) {
+            throw ApiErrors.badRequest(
+                    decoded.unknownFields().stream()
+                            .map(path -> "." + path + ": field not declared in schema")
+                            .collect(
+                                    Collectors.joining(
+                                            ", ", "failed to create typed patch object: ", "")));
+        }
+        ObjectNode config = decoded.object();
         retainWritableFields(request, config);
         return applyWithRetry(request, config).toResponse(request, clock.instant());
     }

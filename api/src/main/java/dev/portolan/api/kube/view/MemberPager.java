@@ -188,6 +188,7 @@ final class MemberPager {
                 .filter(ViewPresenter::isShown)
                 .map(object -> entryOf(request.kind().type(), object))
                 .filter(access.visibleTo(request.caller()))
+                .filter(entry -> !entry.isCopy() || QualifiedNames.selectsCopies(request.request()))
                 .map(ViewEntry::object)
                 .filter(object -> store.getLocal(object.key()).isEmpty())
                 .toList();

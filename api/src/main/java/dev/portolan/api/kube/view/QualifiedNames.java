@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.view;
 
+import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.query.ListSelector;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.LabelSelector;
@@ -35,6 +36,18 @@ final class QualifiedNames {
                 && labels.matchExpressions().stream()
                         .filter(term -> term.key().equals(CLUSTER_LABEL))
                         .allMatch(term -> term.matches(Map.of(CLUSTER_LABEL, member.value())));
+    }
+
+    /**
+     * Returns true if a list asks where pods run. Any other has a Pod template in place of its
+     * copies, so that programs count it once.
+     */
+    static boolean selectsCopies(ApiRequest request) {
+        return request.parameter("labelSelector").orElse("").contains(CLUSTER_LABEL)
+                || request.parameter("fieldSelector")
+                        .filter(terms ->
+                                terms.contains("spec.nodeName") || terms.contains("metadata.name="))
+                        .isPresent();
     }
 
     /** Returns the part of a name that would be its member. */

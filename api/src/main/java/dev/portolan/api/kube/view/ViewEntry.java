@@ -41,6 +41,10 @@ record ViewEntry(StoredObject object, Optional<Origin> origin) {
         return new ViewEntry(object, Optional.empty());
     }
 
+    boolean isCopy() {
+        return origin.filter(Origin::isCopy).isPresent();
+    }
+
     /** Returns the object under another name. */
     StoredObject named(String name) {
         ResourceKey key = object.key();

@@ -269,7 +269,7 @@ final class ViewReadHandler {
             List<ViewEntry> copies =
                     view.cache().findInMembers(key).stream()
                             .filter(visible)
-                            .filter(entry -> entry.origin().orElseThrow().isCopy())
+                            .filter(ViewEntry::isCopy)
                             .toList();
             if (copies.size() > 1) {
                 return choice.apply(copies);
@@ -336,8 +336,9 @@ final class ViewReadHandler {
                 new AtomicReference<>(
                         selected.flatMap(key -> resolve(cache, key, visible))
                                 .map(entry -> entry.object().key()));
+        boolean showsCopies = QualifiedNames.selectsCopies(request.request());
         return entry -> {
-            if (!visible.test(entry)) {
+            if (!visible.test(entry) || (entry.isCopy() && !showsCopies)) {
                 return Optional.empty();
             }
             Optional<ResourceKey> alias =
