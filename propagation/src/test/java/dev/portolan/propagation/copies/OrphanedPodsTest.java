@@ -35,7 +35,7 @@ class OrphanedPodsTest {
     private final ModelMember fra = new ModelMember(FRA);
     private final ModelMember lon = new ModelMember(LON);
     private final ModelFederation federation;
-    private String policy = "";
+    private String policy = "PlacementPolicy shop/any";
 
     OrphanedPodsTest() {
         for (ClusterName name : List.of(FRA, LON)) {
@@ -46,6 +46,14 @@ class OrphanedPodsTest {
                             "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
                                     .formatted(name)));
         }
+        PropagationCostTest.create(
+                store,
+                ResourceType.PLACEMENT_POLICIES,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'any'}, 'status': {'author': {'user': 'root', 'groups': ['system:masters']}},
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}, {'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}]}}
+                        """));
         federation = new ModelFederation(store, Map.of(FRA, fra, LON, lon), Instant.EPOCH);
         federation.watchesLag = true;
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.body.RequestBodyParser;
+import dev.portolan.api.protocol.AcceptHeader;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
@@ -151,6 +152,7 @@ public final class AccessReviewHandler {
         if (!request.method().equals("POST")) {
             throw ApiErrors.methodNotAllowed();
         }
+        var _ = AcceptHeader.parse(request.accept()).negotiateJson(); // A review has no table.
         return RequestBodyParser.parseObject(request);
     }
 }
