@@ -56,6 +56,10 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     private static final Set<ResourceType> MEMBER_TYPES =
             Set.of(ResourceType.PODS, ResourceType.NODES, ResourceType.ENDPOINT_SLICES);
 
+    /** Types whose objects live in a member if their name ends with the member's. */
+    private static final Set<ResourceType> SHARED_TYPES =
+            Set.of(ResourceType.JOBS, ResourceType.REPLICA_SETS);
+
     private final ResourceStore store;
     private final ApiHttpHandler.Router api;
     private final Supplier<KindRegistry> kinds;
@@ -141,10 +145,22 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
                         find(key, reference, ReadConsistency.LOCAL)
                                 .or(() -> find(key, reference, ReadConsistency.LINEARIZABLE))
                                 .orElse(
-                                        MEMBER_TYPES.contains(key.type())
+                                        mayLiveInMember(key)
                                                 ? OwnerState.UNKNOWN
                                                 : OwnerState.ABSENT))
                 .orElse(OwnerState.UNKNOWN);
+    }
+
+    private boolean mayLiveInMember(ResourceKey key) {
+        int dot = key.name().lastIndexOf('.');
+        return MEMBER_TYPES.contains(key.type())
+                || (SHARED_TYPES.contains(key.type())
+                        && dot >= 0
+                        && store.getLocal(
+                                        ResourceKey.of(
+                                                ResourceType.MEMBER_CLUSTERS,
+                                                key.name().substring(dot + 1)))
+                                .isPresent());
     }
 
     /** Ignores references that do not resolve to the owner, such as those from other namespaces. */

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
-import java.util.stream.Stream;
 
 /**
  * Derives the current ReplicaSet or ControllerRevision from a workload and its changes.
@@ -38,21 +37,28 @@ public final class CurrentRevisions {
     }
 
     /**
-     * Returns a Deployment's ReplicaSet with a revision number, or its current one if the history
-     * has no such revision. Only a past number takes a list.
+     * Returns a Deployment's ReplicaSet with a revision number, or empty if the history may have
+     * dropped it. A number that a rollback has replaced stands for the current one. Only a past
+     * number takes a list.
      */
     public static Optional<Document> numbered(
             StoredObject deployment, long number, ResourceStore store) {
-        Stream<StoredObject> past =
-                number == RolloutHistory.numberOfDeployment(deployment.content())
-                        ? Stream.empty()
-                        : WorkloadRevision.entriesNamedFor(
+        if (number == RolloutHistory.numberOfDeployment(deployment.content())) {
+            return of(deployment).map(StoredObject::content);
+        }
+        List<StoredObject> past =
+                WorkloadRevision.entriesNamedFor(
                                 deployment.key(),
                                 store.listLocal(
-                                        ResourceType.REPLICA_SETS, deployment.key().namespace()));
-        return past.filter(entry -> WorkloadRevision.numberOfEntry(entry.content()) == number)
+                                        ResourceType.REPLICA_SETS, deployment.key().namespace()))
+                        .toList();
+        return past.stream()
+                .filter(entry -> WorkloadRevision.numberOfEntry(entry.content()) == number)
                 .findFirst()
-                .or(() -> of(deployment))
+                .or(() ->
+                        of(deployment)
+                                .filter(_ ->
+                                        past.size() < HistoryUpdate.limitOf(deployment.content())))
                 .map(StoredObject::content);
     }
 

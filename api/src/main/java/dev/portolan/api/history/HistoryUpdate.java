@@ -99,7 +99,7 @@ record HistoryUpdate(Write workload, List<Write> removed, Optional<Write> added)
         return equivalent ? restored : current.workload();
     }
 
-    private static int limitOf(Document workload) {
+    static int limitOf(Document workload) {
         return Math.clamp(
                 workload.at("spec", "revisionHistoryLimit").asLong(DEFAULT_REVISIONS),
                 0,

@@ -6,14 +6,19 @@ import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.kube.InProcessApiClient;
 import dev.portolan.api.kube.verb.TranslationAdmission;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Optional;
 
@@ -46,6 +51,33 @@ class GarbageCollectorTest {
 
         assertThat(OwnerState.of(stored("child").content()))
                 .isEqualTo(OwnerState.DELETING_DEPENDENTS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup-1.alpha, 200", "backup-1.old, 404", "alpha, 404"})
+    void aJobThatMayLiveInAMemberKeepsItsDependents(String job, int code) {
+        var alpha = ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "alpha");
+        api.store()
+                .write(
+                        Write.create(
+                                alpha,
+                                Document.wrap(
+                                        ObjectSkeleton.of(
+                                                "portolan.dev/v1alpha1", "MemberCluster", alpha))));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                CONFIG_MAPS,
+"""
+{'metadata': {'name': 'log', 'ownerReferences': [{'apiVersion': 'batch/v1', 'kind': 'Job', 'name': '%s', 'uid': '1'}]}}
+"""
+                        .formatted(job));
+        observe("log");
+
+        var _ = collector.reconcile(stored("log").key());
+
+        api.expect(code, "root", "GET", CONFIG_MAPS + "/log", "");
     }
 
     private void create(String name, String owner) {

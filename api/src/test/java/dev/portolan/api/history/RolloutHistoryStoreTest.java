@@ -94,6 +94,21 @@ class RolloutHistoryStoreTest {
     }
 
     @Test
+    void aNumberThatARollbackReplacedIsCurrentButOneThatWasDroppedIsNot() {
+        release(2);
+        release(1);
+        assertThat(
+                        CurrentRevisions.numbered(store.getLocal(WEB).orElseThrow(), 1, store)
+                                .map(WorkloadRevision::numberOfEntry))
+                .contains(3L);
+
+        update(root -> root.withObject("/spec").put("revisionHistoryLimit", 0));
+        release(4);
+        assertThat(CurrentRevisions.numbered(store.getLocal(WEB).orElseThrow(), 3, store))
+                .isEmpty();
+    }
+
+    @Test
     void keepsTheNewestRevisionsUpToTheLimit() {
         IntStream.rangeClosed(2, 13).forEach(this::release);
         assertThat(revisions()).containsExactly(3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L);

@@ -141,7 +141,7 @@ class ApiControllersIT {
         api.mergePatch(
                 path + "/status",
                 "{\"metadata\": {\"annotations\": {\"a\": \"b\"}, \"finalizers\":"
-                    + " [\"example.com/hold\"]}}");
+                        + " [\"example.com/hold\"]}}");
 
         assertThat(api.get(path).json().annotations()).containsEntry("a", "b");
         assertThat(api.get(path).json().has("metadata", "finalizers")).isFalse();
@@ -310,7 +310,7 @@ class ApiControllersIT {
                 .contains("can get the object deleted");
         String mark =
                 "{\"metadata\": {\"annotations\": {\"portolan.dev/translated-from\":"
-                    + " \"FederatedConfigMap t/a\"}}}";
+                        + " \"FederatedConfigMap t/a\"}}}";
         assertThat(api.callAs("mallory", "PATCH", CONFIG_MAPS + "/victim", mark).text("message"))
                 .contains("can get the object deleted");
     }

@@ -43,7 +43,7 @@ class NewerSchemasIT {
                         withPodField(
                                 path,
                                 "{\"type\": \"object\", \"properties\": {\"name\": {\"type\":"
-                                    + " \"string\"}}}"));
+                                        + " \"string\"}}}"));
         try (TestApiServer server = TestApiServer.ofFederation()) {
             ApiTarget api = ApiTarget.of(server);
             assertThat(api.send("POST", DEPLOYMENTS + STRICT, deployment("name")).code())
@@ -81,7 +81,7 @@ class NewerSchemasIT {
                                             DEPLOYMENTS + "/web",
                                             Map.of("Content-Type", "application/merge-patch+json"),
                                             "{\"spec\": {\"template\": {\"spec\": {\"workloadRef\":"
-                                                + " null}}}}")
+                                                    + " null}}}}")
                                     .json()
                                     .annotations())
                     .doesNotContainKey(NewerField.ANNOTATION);

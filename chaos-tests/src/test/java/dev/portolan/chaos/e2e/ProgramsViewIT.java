@@ -128,7 +128,7 @@ class ProgramsViewIT {
                 "--subresource=resize",
                 "-p",
                 "{\"spec\": {\"containers\": [{\"name\": \"main\", \"resources\": {\"requests\":"
-                    + " {\"cpu\": \"2m\"}}}]}}");
+                        + " {\"cpu\": \"2m\"}}}]}}");
         eventually(() ->
                 assertThat(
                                 control.field(
@@ -183,13 +183,13 @@ class ProgramsViewIT {
                 job.formatted(
                         "good",
                         "completionMode: Indexed, completions: 2, successPolicy: {rules:"
-                            + " [{succeededCount: 1}]}",
+                                + " [{succeededCount: 1}]}",
                         "true"));
         control.apply(
                 job.formatted(
                         "bad",
                         "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In,"
-                            + " values: [1]}}]}",
+                                + " values: [1]}}]}",
                         "false"));
         control.run("wait", "--for=condition=Complete", "job/good", "--timeout=3m");
         control.run("wait", "--for=condition=Failed", "job/bad", "--timeout=3m");

@@ -250,7 +250,7 @@ final class LyingMemberTest {
                         .at("metadata");
         liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
         for (Document template :
-                Stream.of("files", "report")
+                Stream.of("files", "queue", "report")
                         .flatMap(name -> Manifests.of(name).stream())
                         .filter(object ->
                                 Manifests.WORKLOAD_TYPES.contains(Manifests.keyOf(object).type()))
@@ -273,10 +273,11 @@ final class LyingMemberTest {
         federation.play(
                 new Act.Wait(10),
                 new Act.Apply("files"),
+                new Act.Apply("queue"),
                 new Act.Apply("report"),
                 new Act.Wait(20));
 
-        for (String application : List.of("files", "report")) {
+        for (String application : List.of("files", "queue", "report")) {
             assertThat(Manifests.MEMBERS)
                     .as(application)
                     .anyMatch(name ->

@@ -46,7 +46,7 @@ final class MemberAccessOptions {
                     .orElseThrow(() ->
                             new ClientException(
                                     "the control cluster has no credentials that this command can"
-                                        + " use"));
+                                            + " use"));
         } catch (ClientException e) {
             throw new ClientException(
                     e.reason(),

@@ -28,7 +28,7 @@ import java.util.Map;
         name = "take-schemas",
         description =
                 "Lets templates use the fields that a member's newer Kubernetes adds to the"
-                    + " built-in kinds.")
+                        + " built-in kinds.")
 public final class TakeSchemasCommand implements Runnable {
     @Mixin private OutputOptions output;
     @Mixin private ChangeTracker change;

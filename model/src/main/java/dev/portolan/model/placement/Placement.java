@@ -272,11 +272,14 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
          * to.
          */
         public Stream<ClusterName> mentionedClusters() {
-            return Stream.concat(
-                    clusters.stream().map(ClusterStatus::cluster),
-                    history.stream()
-                            .flatMap(decision -> decision.clusters().stream())
-                            .map(ClusterReplicas::cluster));
+            return Stream.concat(clusters.stream().map(ClusterStatus::cluster), decidedClusters());
+        }
+
+        /** Returns the clusters that a remembered decision has given the workload to. */
+        public Stream<ClusterName> decidedClusters() {
+            return history.stream()
+                    .flatMap(decision -> decision.clusters().stream())
+                    .map(ClusterReplicas::cluster);
         }
     }
 

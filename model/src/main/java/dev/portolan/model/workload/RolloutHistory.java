@@ -7,8 +7,8 @@ import dev.portolan.model.resource.StoredObject;
 import java.util.Set;
 
 /**
- * The metadata of the rollout history that the control cluster keeps for workloads. None of it is
- * propagated: each member numbers its own revisions.
+ * The metadata of the rollout history that the control cluster keeps for workloads. Each member
+ * numbers its own revisions.
  */
 public final class RolloutHistory {
     /** The workloads that replace their pods in a rollout. */
@@ -18,7 +18,10 @@ public final class RolloutHistory {
     /** The annotation with the revision of a Deployment or ReplicaSet, as in Kubernetes. */
     public static final String DEPLOYMENT_REVISION = "deployment.kubernetes.io/revision";
 
-    /** The annotation with the current revision of a StatefulSet or DaemonSet. */
+    /**
+     * The annotation with the current revision of a StatefulSet or DaemonSet. On a Deployment's
+     * copy, it has the template's revision.
+     */
     public static final String REVISION = "portolan.dev/rollout-revision";
 
     /** The label of a ReplicaSet or ControllerRevision that records a revision. */

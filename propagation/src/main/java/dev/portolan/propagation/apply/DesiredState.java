@@ -103,8 +103,8 @@ public record DesiredState(
     }
 
     /**
-     * Returns true if a member may have pods of a placed workload that no copy accounts for: the
-     * Placement mentions the member, its policy selects it, or the state may have been lost.
+     * Returns true if a member may have pods of a placed workload that no copy accounts for: a
+     * decision has given it to the member, its policy selects it, or the state may have been lost.
      */
     public boolean mayHaveRunIn(ResourceKey key, ClusterName member) {
         return membersOf(key).contains(member)
@@ -114,7 +114,7 @@ public record DesiredState(
                                 templates.apply(Placement.key(WorkloadRef.of(desired.template()))))
                         .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read))
                         .filter(placement ->
-                                placement.status().mentionedClusters().anyMatch(member::equals)
+                                placement.status().decidedClusters().anyMatch(member::equals)
                                         || isSelected(member, placement))
                         .isPresent();
     }

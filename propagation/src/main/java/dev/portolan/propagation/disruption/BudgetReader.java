@@ -110,7 +110,6 @@ record BudgetReader(
                 List.copyOf(uncounted));
     }
 
-    /** Without a policy, the shares tell: those of a duplicated workload exceed its count. */
     /**
      * Returns true while a member that takes writes has yet to enforce a new generation, so that
      * the status must not claim it.
@@ -144,6 +143,7 @@ record BudgetReader(
         }
     }
 
+    /** Without a policy, the shares tell: those of a duplicated workload exceed its count. */
     private boolean divides(Placement placement) {
         return placement
                 .policyKey()

@@ -202,11 +202,10 @@ public final class BudgetReconciler implements Reconciler<ResourceKey> {
         }
         List<Write> status =
                 budget
-                        .withStatus(now)
-                        .filter(_ ->
-                                !leader.isOutdated(reader.snapshot(), key)
-                                        && !reader.awaitsEdit(
-                                                budget, new ManifestCache(leader.federation())))
+                        .withStatus(
+                                now,
+                                reader.awaitsEdit(budget, new ManifestCache(leader.federation())))
+                        .filter(_ -> !leader.isOutdated(reader.snapshot(), key))
                         .<Write>map(next -> Write.update(key, next, reader.template().revision()))
                         .stream()
                         .toList();

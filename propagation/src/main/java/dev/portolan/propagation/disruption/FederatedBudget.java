@@ -105,7 +105,7 @@ record FederatedBudget(
      * Returns the template with its new status; empty if that is unchanged, or the members that
      * should report one have not yet.
      */
-    Optional<Document> withStatus(Instant now) {
+    Optional<Document> withStatus(Instant now, boolean awaitsEdit) {
         if (!template.has("status", "conditions")
                 && !(copies.isEmpty() && uncounted.isEmpty())
                 && copies.stream().noneMatch(copy -> copy.live().has("status", "conditions"))) {
@@ -116,7 +116,11 @@ record FederatedBudget(
                         isDivided
                                 ? Math.min(spare(), sum(BudgetCopy::evictable))
                                 : sum(BudgetCopy::allowed));
-        long generation = template.at("metadata", "generation").asLong();
+        long generation =
+                (awaitsEdit
+                                ? template.at("status", "observedGeneration")
+                                : template.at("metadata", "generation"))
+                        .asLong();
         Condition condition = condition(allowed > 0, now.truncatedTo(ChronoUnit.SECONDS));
         ObjectNode entry = Json.tree(condition);
         ObjectFields.condition(template, CONDITION)

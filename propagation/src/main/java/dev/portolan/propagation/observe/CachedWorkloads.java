@@ -22,7 +22,7 @@ record CachedWorkloads(
 
     @Override
     public boolean hasCopy(ResourceKey template) {
-        return view.managedObjects().containsKey(template);
+        return view.managedObjects().containsKey(template) && !view.showsUnaccountedCopy(template);
     }
 
     @Override
@@ -42,7 +42,7 @@ record CachedWorkloads(
     public CompletableFuture<List<ObservedPod>> readPods(ResourceKey template) {
         List<PodGroup> groups = cachedPods.getOrDefault(template, List.of());
         Document copy = view.managedObjects().get(template);
-        return copy == null || groups.isEmpty()
+        return copy == null || !hasCopy(template) || groups.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : reader.read(template, copy, groups);
     }

@@ -189,6 +189,7 @@ public final class BlockingPodRemover implements Reconciler<CopyKey> {
         MemberView view = leader.views().view(member);
         Document copy = view.managedObjects().get(key);
         return copy != null
+                && !view.showsUnaccountedCopy(key)
                 && RollingUpdate.mayHaveOldPods(key.type(), copy, view.evidenceOf(key))
                 && RollingUpdate.allowanceOf(key.type(), copy) > 0;
     }

@@ -64,6 +64,9 @@ final class RunningVersion {
                 views.values().stream()
                         .filter(view ->
                                 view.managedObjects().containsKey(workload.template().key()))
+                        .filter(view ->
+                                snapshot.intents()
+                                        .mayHaveRunIn(workload.template().key(), view.member()))
                         .toList();
     }
 

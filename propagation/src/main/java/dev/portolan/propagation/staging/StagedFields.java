@@ -9,6 +9,7 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.propagation.apply.TemplateSanitizer;
 
 import java.util.List;
@@ -45,13 +46,17 @@ final class StagedFields {
                 .allMatch(field -> staged(first).at(field).equals(staged(second).at(field)));
     }
 
-    /** Returns the content for a snapshot: what members get, and the values that overrides read. */
+    /**
+     * Returns the content for a snapshot: what members get, the values that overrides read, and the
+     * number of the revision.
+     */
     static Document toSnapshot(Document object) {
         return TemplateSanitizer.sanitize(object)
                 .edit(root ->
                         object.at("metadata", "annotations")
                                 .forEachEntry((name, value) -> {
-                                    if (name.contains(PropagationAnnotations.VALUES_INFIX)) {
+                                    if (name.contains(PropagationAnnotations.VALUES_INFIX)
+                                            || name.equals(RolloutHistory.DEPLOYMENT_REVISION)) {
                                         root.withObject("/metadata/annotations").set(name, value);
                                     }
                                 }));
@@ -61,7 +66,13 @@ final class StagedFields {
         return STAGED.asMap()
                 .computeIfAbsent(
                         object,
-                        _ -> toSnapshot(object).edit(root -> copyUnstaged(Document.empty(), root)));
+                        _ ->
+                                toSnapshot(object)
+                                        .edit(root -> {
+                                            root.withObject("/metadata/annotations")
+                                                    .remove(RolloutHistory.DEPLOYMENT_REVISION);
+                                            copyUnstaged(Document.empty(), root);
+                                        }));
     }
 
     /** Returns a snapshot's content with the unstaged fields of the newest template. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.rollout.Rollout;
+import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,5 +170,26 @@ class StagedOverridesTest {
 
     private List<String> values(String secret) {
         return federation.inMembers(ResourceType.SECRETS, secret, "/data/k");
+    }
+
+    @Test
+    void eachCopyNamesTheRevisionThatItRuns() {
+        federation.edit(
+                ResourceType.DEPLOYMENTS,
+                "web",
+                root -> {
+                    root.withObject("/metadata/annotations")
+                            .put(RolloutHistory.DEPLOYMENT_REVISION, "2");
+                    root.withObject("/spec/template/spec").put("hostname", "second");
+                });
+        federation.settle();
+
+        assertThat(
+                        federation.inMembers(
+                                ResourceType.DEPLOYMENTS,
+                                "web",
+                                "/metadata/annotations/portolan.dev~1rollout-revision"))
+                .startsWith("2")
+                .doesNotHaveDuplicates();
     }
 }

@@ -109,7 +109,7 @@ final class FilterTableTest {
                         web().using(new NewerField(35, "spec.a")).requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
                         "fra runs Kubernetes v1.34.1, and the field spec.a needs 1.35; upgrade the"
-                            + " member, or remove the field"),
+                                + " member, or remove the field"),
                 row(
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),

@@ -179,7 +179,7 @@ final class WorkloadAffinityTableTest {
                         policy(),
                         "dub allow, fra keep_only, lon allow",
                         "a workload of another namespace runs on fra, and its anti-affinity"
-                            + " excludes this workload"),
+                                + " excludes this workload"),
                 row(
                         "ignores workloads that do not match",
                         fleet().withWorkload("db", "fra"),

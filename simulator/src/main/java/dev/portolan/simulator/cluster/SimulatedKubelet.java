@@ -3,10 +3,13 @@ package dev.portolan.simulator.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.ObjectReferences;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -20,9 +23,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound and its
- * start delay has elapsed; it then gets an IP and becomes ready. A terminating pod is removed after
- * the stop delay. A pod whose restart policy is not {@code Always} succeeds after its run time.
+ * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound, its
+ * required ConfigMaps and Secrets exist and its start delay has elapsed; it then gets an IP and
+ * becomes ready. A terminating pod is removed after the stop delay. A pod whose restart policy is
+ * not {@code Always} succeeds after its run time.
  */
 final class SimulatedKubelet implements SimulatedController {
     /** Overrides the start delay, in milliseconds. */
@@ -106,7 +110,7 @@ final class SimulatedKubelet implements SimulatedController {
             pass.update(pod, root -> markCreating(root, pod, node, pass.now()));
             return;
         }
-        if (!claimsAreBound(pod, pass.snapshot())) {
+        if (!claimsAreBound(pod, pass.snapshot()) || !hasConfiguration(pod, pass.snapshot())) {
             return;
         }
         Instant due = started.get().plus(startDelay(pod));
@@ -136,6 +140,19 @@ final class SimulatedKubelet implements SimulatedController {
                                 .map(found -> found.content().text("status", "phase"))
                                 .orElse("")
                                 .equals("Bound"));
+    }
+
+    private static boolean hasConfiguration(StoredObject pod, ControllerSnapshot snapshot) {
+        Document workload =
+                pod.content()
+                        .edit(root ->
+                                root.putObject("spec")
+                                        .set("template", pod.content().mutableCopy()));
+        return Sets.difference(
+                        ObjectReferences.configurationOf(workload),
+                        ObjectReferences.optionalConfigurationOf(workload))
+                .stream()
+                .allMatch(key -> snapshot.get(key.type(), key.namespace(), key.name()).isPresent());
     }
 
     private static void completeIfDue(StoredObject pod, ControllerPass pass) {

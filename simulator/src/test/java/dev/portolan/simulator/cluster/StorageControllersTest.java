@@ -171,4 +171,20 @@ class StorageControllersTest {
         """
                 .formatted(name, extraSpec, size);
     }
+
+    @Test
+    void aPodWaitsForItsRequiredConfiguration() {
+        member.apply(
+"""
+{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: main, image: web,
+ envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: extras, optional: true}}]}]}}
+""");
+        member.advance(Duration.ofSeconds(5));
+        assertThat(member.get(ResourceType.PODS, "web").content().text("status", "phase"))
+                .isEqualTo("Pending");
+
+        member.apply("{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}");
+        assertThat(member.get(ResourceType.PODS, "web").content().text("status", "phase"))
+                .isEqualTo("Running");
+    }
 }

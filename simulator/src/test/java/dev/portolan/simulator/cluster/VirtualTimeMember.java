@@ -48,6 +48,7 @@ public final class VirtualTimeMember {
                     Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
                     Map.entry("Job", ResourceType.JOBS),
                     Map.entry("Pod", ResourceType.PODS),
+                    Map.entry("ConfigMap", ResourceType.CONFIG_MAPS),
                     Map.entry("Service", ResourceType.SERVICES),
                     Map.entry("PersistentVolumeClaim", ResourceType.VOLUME_CLAIMS),
                     Map.entry("VolumeSnapshot", ResourceType.VOLUME_SNAPSHOTS),

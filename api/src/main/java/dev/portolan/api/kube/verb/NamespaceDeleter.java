@@ -29,9 +29,13 @@ final class NamespaceDeleter {
      */
     private static final int MAX_SWEEPS = 5;
 
-    /** The types that outlast the namespace's Pods (KEP-5080). */
+    /** The types that outlast the namespace's Pods (KEP-5080), and the overrides of those types. */
     private static final Set<ResourceType> USED_BY_PODS =
-            Set.of(ResourceType.NETWORK_POLICIES, ResourceType.SECRETS, ResourceType.CONFIG_MAPS);
+            Set.of(
+                    ResourceType.NETWORK_POLICIES,
+                    ResourceType.SECRETS,
+                    ResourceType.CONFIG_MAPS,
+                    ResourceType.OVERRIDE_POLICIES);
 
     private final ResourceStore store;
     private final OptimisticStore access;

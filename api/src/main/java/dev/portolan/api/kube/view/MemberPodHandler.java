@@ -210,6 +210,15 @@ final class MemberPodHandler {
             throws InterruptedException {
         ViewEntry.Origin pod = entry.origin().orElseThrow();
         DeleteOptions options = DeleteOptions.of(request);
+        if (!pod.key().type().equals(ResourceType.PODS)
+                && options.propagation()
+                        .equals(Optional.of(DeleteOptions.PropagationPolicy.Orphan))) {
+            throw ApiErrors.badRequest(
+                    "the pods of "
+                            + request.name()
+                            + " cannot be orphaned, because nothing would stop them later; delete"
+                            + " it with its pods");
+        }
         var _ = live.requireChangeable(request, entry, visible);
         options.checkPreconditions(entry.object());
         admission.admitDelete(

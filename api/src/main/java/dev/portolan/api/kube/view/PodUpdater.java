@@ -78,24 +78,22 @@ record PodUpdater(
         ViewEntry.Origin pod = entry.origin().orElseThrow();
         for (int attempt = 1; ; attempt++) {
             MemberObject current = live.requireChangeable(request, entry, visible);
+            Document presented = presenter.present(current);
+            boolean isCached = presented.isSameJson(entry.object().content());
+            if (!isCached && request.method().equals("PUT")) {
+                // No event of the pod tells that the template of its owner was replaced.
+                reads.refresh(request, entry, presented);
+            }
             Document shown =
                     new StoredObject(
                                     entry.object().key(),
                                     entry.object().created(),
                                     entry.object().revision(),
-                                    presenter
-                                            .present(current)
-                                            .edit(root ->
-                                                    root.withObject("/metadata")
-                                                            .put("name", request.name())))
+                                    presented.edit(root ->
+                                            root.withObject("/metadata")
+                                                    .put("name", request.name())))
                             .render();
-            ObjectNode patch =
-                    admit(
-                            request,
-                            change,
-                            shown,
-                            current,
-                            presenter.present(current).isSameJson(entry.object().content()));
+            ObjectNode patch = admit(request, change, shown, current, isCached);
             Document result = patched(shown, patch);
             patch.withObject("/metadata")
                     .put("resourceVersion", current.content().text("metadata", "resourceVersion"));
@@ -201,7 +199,7 @@ record PodUpdater(
             throw ApiErrors.forbidden(
                     request.key(),
                     "without its controller, it would go on writing to its volume after a move;"
-                        + " keep the labels that the controller selects");
+                            + " keep the labels that the controller selects");
         }
         requireNoQuota(
                 request,

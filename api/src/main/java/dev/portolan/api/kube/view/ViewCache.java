@@ -130,6 +130,13 @@ final class ViewCache {
         return allFit;
     }
 
+    /** Replaces an entry with what its member has now, unless the watch has replaced it first. */
+    synchronized void refresh(ViewEntry outdated, Document content) {
+        if (outdated.equals(memberObjects.get(outdated.object().key()))) {
+            var _ = put(List.of(new Presented(outdated.origin().orElseThrow(), content)));
+        }
+    }
+
     synchronized void remove(ClusterName member, ResourceKey keyInMember) {
         removeMemberObject(QualifiedNames.qualify(keyInMember, member));
         publish();

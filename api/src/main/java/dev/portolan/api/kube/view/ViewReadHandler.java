@@ -20,6 +20,7 @@ import dev.portolan.api.query.ResourceVersionOptions;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -236,6 +237,14 @@ final class ViewReadHandler {
                 .find(key)
                 .map(entry -> entry.object().revision())
                 .orElse(Revision.ZERO);
+    }
+
+    void refresh(ResourceRequest request, ViewEntry outdated, Document content)
+            throws InterruptedException {
+        ResourceKey key = outdated.object().key();
+        caches.open(key.type(), key.namespace(), request.caller())
+                .cache()
+                .refresh(outdated, content);
     }
 
     /**

@@ -99,7 +99,7 @@ class FederatedViewIT {
     void aWatchContinuesFromTheVersionOfATemplate() {
         String pod =
                 "{\"metadata\": {\"name\": \"%s\"}, \"spec\": {\"containers\": [{\"name\": \"a\","
-                    + " \"image\": \"a\"}]}}";
+                        + " \"image\": \"a\"}]}}";
         view.create(PODS, pod.formatted("gone"));
         String version =
                 view.create(PODS, pod.formatted("seen")).text("metadata", "resourceVersion");

@@ -114,12 +114,33 @@ class MemberPodAccessIT {
                         "PATCH",
                         PODS + "/web.alpha",
                         "{\"metadata\": {\"labels\": {\"a\": \"b\", \"portolan.dev/cluster\":"
-                            + " null}}}");
+                                + " null}}}");
 
         assertThat(members.writes)
                 .singleElement()
                 .satisfies(patch ->
                         assertThat(patch.at("metadata", "labels")).hasToString("{\"a\":\"b\"}"));
+    }
+
+    @Test
+    void aReplacementThatIsRefusedForAnOutdatedCacheSucceedsOnItsRetry() {
+        view.allowPlace("memberclusters", "alpha");
+        String pod = PODS + "/web.alpha";
+        var _ = view.call(ANN, "GET", pod, "");
+        members.edit("alpha", "web", root -> root.withObject("/metadata/labels").put("a", "b"));
+
+        for (int code : List.of(409, 200)) {
+            var read = (ApiResponse.Buffered) view.call(ANN, "GET", pod, "");
+            assertThat(
+                            ((ApiResponse.Buffered)
+                                            view.call(
+                                                    ANN,
+                                                    "PUT",
+                                                    pod,
+                                                    Document.parse(read.body()).toJson()))
+                                    .code())
+                    .isEqualTo(code);
+        }
     }
 
     @Test
@@ -145,7 +166,7 @@ class MemberPodAccessIT {
         view.create(
                 "/apis/rbac.authorization.k8s.io/v1/clusterroles",
                 "{\"metadata\": {\"name\": \"resize\"}, \"rules\": [{\"apiGroups\": [\"\"],"
-                    + " \"resources\": [\"pods/resize\"], \"verbs\": [\"patch\"]}]}");
+                        + " \"resources\": [\"pods/resize\"], \"verbs\": [\"patch\"]}]}");
         view.bind("resize");
 
         for (String subresource : List.of("", "/resize")) {
