@@ -22,6 +22,7 @@ final class RootHelp {
             Manage member clusters:
               join           Add a Kubernetes cluster to the federation
               join-token     Print a registration token for a member in pull mode
+              take-schemas   Let templates use the fields of a member's newer Kubernetes
               drain          Move all workloads off a member
               unjoin         Remove a member from the federation, and clean it up
 

@@ -274,6 +274,11 @@ final class LyingMemberTest {
                 new Act.Wait(10),
                 new Act.Apply("files"),
                 new Act.Apply("queue"),
+                new Act.Edit(
+                        Manifests.policy("queue"),
+                        "/spec/clusterAffinity",
+                        "{\"exclude\": [\"" + LIAR + "\"]}"),
+                new Act.Edit(Manifests.policy("queue"), "/spec/volumeAffinity", "\"None\""),
                 new Act.Apply("report"),
                 new Act.Wait(20));
 

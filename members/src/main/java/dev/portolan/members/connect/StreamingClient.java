@@ -81,9 +81,9 @@ public final class StreamingClient implements AutoCloseable {
     }
 
     /**
-     * Like {@link #send}, for a GET on a connection of its own.
+     * Like {@link #send}, for a request on a connection of its own.
      *
-     * @param upgradeHeaders the headers of a protocol upgrade; empty for none
+     * @param headers with {@code Upgrade}, they ask for a protocol upgrade
      */
     public StreamedResponse openStream(
             String method, String path, Map<String, List<String>> headers, byte[] body)
