@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -96,7 +97,7 @@ final class StreamProxy {
             throws InterruptedException {
         HttpServerResponse response = request.response();
         boolean isProxied =
-                RequestPath.parse(request.path())
+                RequestPath.parse(Objects.requireNonNull(request.path()))
                         .filter(path ->
                                 path instanceof RequestPath.Resource resource
                                         && resource.subresource().equals(RequestPath.PROXY))
