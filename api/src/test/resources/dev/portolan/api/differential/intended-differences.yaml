@@ -38,9 +38,6 @@ differences:
   - name: Secondary causes
     request: (Service patch /spec/type other|PriorityClass patch /preemptionPolicy other|PersistentVolume patch /spec/nodeAffinity/.*/key remove)
     difference: 'cause only in Portolan: \w+ (spec\.externalTrafficPolicy|preemptionPolicy|nodeAffinity)'
-  - name: Repeated owner references
-    request: ConfigMap (create|patch) /metadata/ownerReferences duplicate
-    difference: '(field /metadata/ownerReferences:|warning only in Kubernetes: \.metadata\.ownerReferences contains duplicate entries).*'
   - name: Warnings
     request: ReplicationController patch .*
     difference: 'warning only in Portolan: .*(fractional byte value|hides previous definition|duplicate port definition).*'
@@ -51,5 +48,5 @@ differences:
     request: Deployment (create|patch) .*/(preference/matchExpressions/\*/values/\* (bad name|huge)|projected/sources duplicate)
     difference: 'warning only in Kubernetes: .*( is invalid, |\(Projected\): overlapping paths).*'
   - name: Unknown fields
-    request: KubeFedConfig (apply|apply again|patch /spec/controllerDuration/clusterMonitorPeriod .*)
-    difference: 'code (500 in Kubernetes, 400|200 in Kubernetes, 422) in Portolan|cause only in Portolan: FieldValueInvalid patch'
+    request: KubeFedConfig (apply|apply again)
+    difference: 'code 500 in Kubernetes, 400 in Portolan'

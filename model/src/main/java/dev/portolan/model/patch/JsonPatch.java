@@ -3,6 +3,7 @@ package dev.portolan.model.patch;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Optional;
@@ -20,7 +21,15 @@ public final class JsonPatch {
 
     /** Applies all operations or none to a copy of {@code target}. Neither argument is modified. */
     public static PatchResult apply(ObjectNode target, JsonNode operations) {
-        return PatchException.toResult(() -> applyAll(target, operations));
+        return PatchException.toResult(() -> applyAll(target, operations, false));
+    }
+
+    /**
+     * Like {@link #apply}, as kube-apiserver does it: {@code replace} and {@code test} take an
+     * absent field of an existing object for null.
+     */
+    public static PatchResult applyLeniently(ObjectNode target, JsonNode operations) {
+        return PatchException.toResult(() -> applyAll(target, operations, true));
     }
 
     /**
@@ -30,10 +39,10 @@ public final class JsonPatch {
      * @throws PatchException if the operation fails, which may leave {@code target} half changed
      */
     public static void applyInPlace(JsonNode target, JsonNode operation) {
-        var _ = applyOperation(target, operation, new JsonTreeLimits());
+        var _ = applyOperation(target, operation, new JsonTreeLimits(), false);
     }
 
-    private static ObjectNode applyAll(ObjectNode target, JsonNode operations) {
+    private static ObjectNode applyAll(ObjectNode target, JsonNode operations, boolean isLenient) {
         if (!operations.isArray()) {
             throw PatchException.malformed("a JSON patch must be an array of operations");
         }
@@ -47,7 +56,7 @@ public final class JsonPatch {
         JsonNode current = target.deepCopy();
         var copyLimits = new JsonTreeLimits();
         for (JsonNode operation : operations) {
-            current = applyOperation(current, operation, copyLimits);
+            current = applyOperation(current, operation, copyLimits, isLenient);
         }
         requireWithinLimits(new JsonTreeLimits(), current, "the patched object ");
         if (!(current instanceof ObjectNode object)) {
@@ -64,12 +73,17 @@ public final class JsonPatch {
     }
 
     private static JsonNode applyOperation(
-            JsonNode root, JsonNode operation, JsonTreeLimits copyLimits) {
+            JsonNode root, JsonNode operation, JsonTreeLimits copyLimits, boolean isLenient) {
         JsonPointer path = pointer(operation, "path");
+        boolean countsAsNull =
+                isLenient && root.at(path).isMissingNode() && root.at(path.head()).isObject();
         return switch (operation.path("op").asText()) {
             case "add" -> add(root, path, value(operation));
             case "remove" -> remove(root, path);
             case "replace" -> {
+                if (countsAsNull) {
+                    yield add(root, path, value(operation));
+                }
                 requireExisting(root, path);
                 yield path.matches()
                         ? value(operation)
@@ -89,7 +103,8 @@ public final class JsonPatch {
                 yield add(root, path, source.deepCopy());
             }
             case "test" -> {
-                JsonNode found = requireExisting(root, path);
+                JsonNode found =
+                        countsAsNull ? NullNode.getInstance() : requireExisting(root, path);
                 if (!JsonEquality.equal(found, value(operation))) {
                     requireWithinLimits(new JsonTreeLimits(), found, "the tested value ");
                     throw PatchException.notApplicable(

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,5 +88,22 @@ class JsonPatchTest {
 
     private static JsonNode json(String text) {
         return Document.parse("{\"v\":" + text.replace('\'', '"') + "}").at("v");
+    }
+
+    @Test
+    void onlyTheLenientFormTakesAnAbsentFieldForNull() {
+        ObjectNode empty = Json.mapper().createObjectNode();
+        JsonNode patch =
+                Document.parse(
+"""
+{"patch": [{"op": "test", "path": "/a", "value": null}, {"op": "replace", "path": "/a", "value": 1}]}
+""")
+                        .at("patch");
+
+        assertThat(JsonPatch.applyLeniently(empty, patch))
+                .isEqualTo(new PatchResult.Patched(empty.deepCopy().put("a", 1)));
+        assertThat(JsonPatch.applyLeniently(empty.deepCopy().put("a", 2), patch))
+                .isInstanceOf(PatchResult.Rejected.class);
+        assertThat(JsonPatch.apply(empty, patch)).isInstanceOf(PatchResult.Rejected.class);
     }
 }

@@ -164,7 +164,7 @@ public final class WebhookDispatcher {
                             + "\" attempted to modify the object, which is not supported for this"
                             + " operation");
         }
-        return switch (JsonPatch.apply(object.deepCopy(), patch.get())) {
+        return switch (JsonPatch.applyLeniently(object.deepCopy(), patch.get())) {
             case PatchResult.Patched(ObjectNode patched) ->
                     patched.equals(object)
                             ? Optional.empty()

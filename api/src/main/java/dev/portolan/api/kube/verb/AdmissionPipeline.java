@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.verb;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
@@ -23,8 +25,10 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.NewerField;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -108,6 +112,7 @@ final class AdmissionPipeline {
     static Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
         ObjectLimits.check(object);
         ObjectLimits.checkFieldManager(request);
+        removeRepeatedOwners(object, request);
         RequestCost.lockIfLargeObject(() -> Document.wrap(object).weight());
         ValidationReport report =
                 kind.applied()
@@ -126,6 +131,25 @@ final class AdmissionPipeline {
                         : SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(),
                 report.unknownFields(),
                 warnings);
+    }
+
+    private static void removeRepeatedOwners(ObjectNode object, ApiRequest request) {
+        Set<JsonNode> seen = new HashSet<>();
+        List<String> repeated = new ArrayList<>();
+        if (object.at("/metadata/ownerReferences") instanceof ArrayNode owners) {
+            owners.removeIf(owner -> !seen.add(owner) && repeated.add(owner.path("uid").asText()));
+        }
+        if (!repeated.isEmpty()) {
+            ResponseWarnings.add(
+                    ".metadata.ownerReferences contains duplicate entries"
+                            + (request.method().equals("PATCH")
+                                    ? " after mutating admission happens"
+                                    : "")
+                            + "; API server dedups owner references in 1.20+, and may reject such"
+                            + " requests as early as 1.24; please fix your requests; duplicate"
+                            + " UID(s) observed: "
+                            + String.join(", ", repeated));
+        }
     }
 
     /**

@@ -70,7 +70,7 @@ public final class PatchHandler {
         return switch (mediaType) {
             case JSON_PATCH ->
                     new ObjectMutation(
-                            current -> unwrap(request, JsonPatch.apply(current, patch)),
+                            current -> unwrap(request, JsonPatch.applyLeniently(current, patch)),
                             patched -> ExplicitFields.ofJsonPatch(patch, kind.schema(), patched));
             case MERGE_PATCH ->
                     new ObjectMutation(
