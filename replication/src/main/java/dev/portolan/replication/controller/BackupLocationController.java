@@ -270,22 +270,16 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
             all.putAll(archives.backups());
             List<String> expired = expiredFolders(location, access, all);
             List<Write> writes = changes(location.name(), known, volumes.backups(), expired);
+            all.keySet().retainAll(expired);
             // The catalogue drops the backups first, so that it never offers a half-deleted one.
-            if (!expired.isEmpty()
+            if (!all.isEmpty()
                     && (isAnyOffered(known, expired)
-                            || deleteOne(
-                                    stored,
-                                    bucket,
-                                    access,
-                                    scratch,
-                                    Maps.filterKeys(all, expired::contains)))) {
+                            || deleteOne(stored, bucket, access, scratch, all))) {
                 delay = Comparators.min(delay, Duration.ofSeconds(1));
             }
             String message = access + " responds, and accepts the key";
-            status =
-                    with(
-                            status,
-                            Condition.of(BackupLocation.READY, true, "Accepted", message, now()));
+            var ready = Condition.of(BackupLocation.READY, true, "Accepted", message, now());
+            status = with(status, ready);
             return ReconcileResult.write(
                             Stream.concat(writes.stream(), statusWrite(stored, status).stream())
                                     .toList())
