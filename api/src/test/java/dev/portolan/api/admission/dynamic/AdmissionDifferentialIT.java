@@ -19,6 +19,7 @@ import dev.portolan.api.ReferenceApiServer;
 import dev.portolan.api.TestApiServer;
 import dev.portolan.model.cel.ExpressionCases;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -295,6 +296,8 @@ final class AdmissionDifferentialIT {
     @Test
     void sendsTheSameReviewsForEveryVerb() {
         ObjectNode deployment = CASES.deployment("verbs");
+        // The reference has no controller to add it.
+        deployment.withObject("/metadata/annotations").put(RolloutHistory.DEPLOYMENT_REVISION, "1");
         List<JsonNode> expected =
                 ReviewsOfEveryVerb.record(REFERENCE.target(), deployment, webhooks);
 

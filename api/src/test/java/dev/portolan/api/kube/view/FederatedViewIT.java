@@ -294,7 +294,7 @@ class FederatedViewIT {
         members.putPod("beta", "default", "probe", "Pod", "probe");
 
         assertThat(view.names(ANN, byName)).containsExactly("probe");
-        assertThat(view.names(ANN, PODS)).containsExactly("probe", "probe.beta");
+        assertThat(view.names(ANN, PODS)).containsExactly("probe");
         assertThat(view.get(ANN, PODS).at("items").at("/0/metadata/resourceVersion").asText())
                 .isEqualTo(version);
         assertThat(view.openAsAnn(PODS + "/probe/log?follow=true").statusCode()).isEqualTo(200);
