@@ -86,6 +86,7 @@ class BrokenConnectionsIT {
             join-token            | a                                | WRITES_LATER
             rollout approve       | deployment/web                   | WRITES_LATER
             rollout retry         | deployment/web                   | WRITES_LATER
+            take-schemas          | a                                | WRITES_LATER
             unjoin                | a                                | WRITES_LATER
             drain                 | a                                | WRITES
             nodes add             | b=127.0.0.1:1                    | WRITES

@@ -454,14 +454,11 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         }
         summary = counts;
         podsByWorkload = views.podsByWorkload();
-        lag.forget(key -> neverRan(key, context.desiredState()));
         MemberView.Observation corrected =
                 lag.correct(
                         observation,
                         reading.orElseThrow(),
-                        key ->
-                                runsAlone(key, context.desiredState())
-                                        && !neverRan(key, context.desiredState()));
+                        key -> runsAlone(key, context.desiredState()));
         warnOfUnreadableRoutes(context, snapshot);
         publish(corrected);
         return true;
@@ -494,10 +491,6 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         statusCache.updateIfPresent(
                 connection.member(), latest -> latest.withSummary(reading.status()));
         return reading;
-    }
-
-    private boolean neverRan(ResourceKey key, DesiredState desired) {
-        return desired.byKey().containsKey(key) && !desired.mayHaveRunIn(key, connection.member());
     }
 
     /** A Job or StatefulSet may have been deleted, and be created again in a moment. */

@@ -86,11 +86,6 @@ final class SummaryLag {
                 .build();
     }
 
-    /** Stops waiting for the pods of workloads that cannot have run in the member. */
-    void forget(Predicate<ResourceKey> neverRan) {
-        stopped.entries.keySet().removeIf(neverRan);
-    }
-
     private static boolean hasCopy(Map<ResourceKey, WorkloadReport> reports, ResourceKey key) {
         WorkloadReport report = reports.get(key);
         return report != null && report.runsPods() && !report.contentDigest().isEmpty();

@@ -142,7 +142,11 @@ final class SimulatedKubelet implements SimulatedController {
                                 .equals("Bound"));
     }
 
+    /** Only the first start waits, because a real pod that has run keeps the phase Running. */
     private static boolean hasConfiguration(StoredObject pod, ControllerSnapshot snapshot) {
+        if (restartCounts(pod).values().stream().anyMatch(count -> count > 0)) {
+            return true;
+        }
         Document workload =
                 pod.content()
                         .edit(root ->
