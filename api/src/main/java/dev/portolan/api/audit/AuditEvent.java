@@ -238,7 +238,7 @@ final class AuditEvent implements RequestAudit {
      */
     private static JsonNode parseRequest(ApiRequest request) {
         try {
-            if (request.contentType().contains("apply-patch")) {
+            if (RequestBodyParser.isApply(request)) {
                 return RequestBodyParser.parseYamlObject(request.body());
             }
             return request.method().equals("PATCH")

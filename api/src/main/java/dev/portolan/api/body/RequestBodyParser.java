@@ -95,7 +95,12 @@ public final class RequestBodyParser {
         return request.contentType().split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
     }
 
-    private static ApiException parseError(IOException failure) {
+    /** Returns true if the body is that of a server-side apply. */
+public static boolean isApply(ApiRequest request) {
+return mediaType(request).equals("application/apply-patch+yaml");
+}
+
+private static ApiException parseError(IOException failure) {
         String reason =
                 failure instanceof JsonProcessingException e && e.getLocation() != null
                         ? "%s (line %d, column %d)"

@@ -56,7 +56,7 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     private static final Set<ResourceType> MEMBER_TYPES =
             Set.of(ResourceType.PODS, ResourceType.NODES, ResourceType.ENDPOINT_SLICES);
 
-    /** Types whose objects live in a member if their name ends with the member's. */
+    /** Types whose objects are called {@code NAME.MEMBER} if they live in a member, even one that has left. */
     private static final Set<ResourceType> SHARED_TYPES =
             Set.of(ResourceType.JOBS, ResourceType.REPLICA_SETS);
 
@@ -151,19 +151,11 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
                 .orElse(OwnerState.UNKNOWN);
     }
 
-    private boolean mayLiveInMember(ResourceKey key) {
-        int dot = key.name().lastIndexOf('.');
-        return MEMBER_TYPES.contains(key.type())
-                || (SHARED_TYPES.contains(key.type())
-                        && dot >= 0
-                        && store.getLocal(
-                                        ResourceKey.of(
-                                                ResourceType.MEMBER_CLUSTERS,
-                                                key.name().substring(dot + 1)))
-                                .isPresent());
-    }
+    private static boolean mayLiveInMember(ResourceKey key) {
+return MEMBER_TYPES.contains(key.type()) || (SHARED_TYPES.contains(key.type()) && key.name().contains("."));
+}
 
-    /** Ignores references that do not resolve to the owner, such as those from other namespaces. */
+/** Ignores references that do not resolve to the owner, such as those from other namespaces. */
     @Override
     public boolean hasDependent(StoredObject owner, Predicate<Dependent> condition) {
         KindRegistry served = kinds.get();

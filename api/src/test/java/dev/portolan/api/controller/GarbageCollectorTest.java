@@ -54,16 +54,8 @@ class GarbageCollectorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"backup-1.alpha, 200", "backup-1.old, 404", "alpha, 404"})
+    @CsvSource({"backup-1.unjoined, 200", "backup-1, 404"})
     void aJobThatMayLiveInAMemberKeepsItsDependents(String job, int code) {
-        var alpha = ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "alpha");
-        api.store()
-                .write(
-                        Write.create(
-                                alpha,
-                                Document.wrap(
-                                        ObjectSkeleton.of(
-                                                "portolan.dev/v1alpha1", "MemberCluster", alpha))));
         api.expect(
                 201,
                 "root",

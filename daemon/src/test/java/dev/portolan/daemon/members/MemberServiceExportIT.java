@@ -168,13 +168,8 @@ class MemberServiceExportIT {
 
     @Test
     void aMemberExportsAManagedServiceOnlyIfItWasPlacedThereOrIsNamed() {
-        putInFederation(
-                ResourceType.SERVICES,
-                """
-                {'apiVersion': 'v1', 'kind': 'Service', 'metadata': {'namespace': 'shop', 'name': 'web', 'uid': 's1'},
-                 'spec': {'ports': [{'port': 80}]}}
-                """);
-        placeIn("lon");
+        putService("s1");
+placeIn("lon");
         awaitOwnExport("NotAnExporter");
         await().atMost(AWAIT_TIMEOUT).until(() -> reportOfFra().isEmpty());
 
@@ -187,7 +182,18 @@ class MemberServiceExportIT {
         awaitOwnExport("Exported");
         placeIn("lon");
         await().during(Duration.ofSeconds(1)).until(() -> reportOfFra().isPresent());
-    }
+
+federation.write(new Write.Delete(new ResourceKey(ResourceType.SERVICES, EXPORT.namespace(), "web"), Optional.empty()));
+putService("s2");
+awaitOwnExport("NotAnExporter");
+}
+
+private void putService(String uid) {
+putInFederation(ResourceType.SERVICES, """
+                {'apiVersion': 'v1', 'kind': 'Service', 'metadata': {'namespace': 'shop', 'name': 'web', 'uid': '%s'},
+                 'spec': {'ports': [{'port': 80}]}}
+                """.formatted(uid));
+}
 
     private void placeIn(String member) {
         putInFederation(

@@ -18,13 +18,17 @@ import java.util.stream.Gatherers;
  *
  * @param cached the result of the previous run
  */
-record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
+record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached, MemoryAllowance allowance) {
     private static final String JSON = "application/json";
 
     /** The group versions that are read at once, so that a few which hang do not add up. */
     private static final int CONCURRENT_GROUPS = 16;
 
-    ApiCatalog run() {
+    ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
+this(member, api, cached, new MemoryAllowance(member, "the list of APIs"));
+}
+
+ApiCatalog run() {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         List<ApiCatalog.Resource> resources = new ArrayList<>();
@@ -82,9 +86,11 @@ record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
     }
 
     private Document getDiscoveryDocument(String path, String accept) {
-        return api.bodyIfFound(api.get(path, accept), "discover " + path)
+        Document document = api.bodyIfFound(api.get(path, accept), "discover " + path)
                 .orElseThrow(() ->
                         MemberException.refused(
                                 member, "discover " + path + ": not found (HTTP 404)"));
+allowance.charge(document.treeBytes());
+return document;
     }
 }

@@ -167,8 +167,8 @@ public final class MemberApi {
     List<Document> list(String path, String query, ApiCatalog.Resource resource) {
         List<Document> items = new ArrayList<>();
         String continueToken = "";
-        long bytes = 0;
-        do {
+        var allowance = new MemoryAllowance(member, "the list of " + resource.type());
+ do {
             String next =
                     continueToken.isEmpty()
                             ? ""
@@ -176,16 +176,8 @@ public final class MemberApi {
                                     + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
             Document page =
                     body(get(path + "?limit=500" + query + next), "list " + resource.type());
-            bytes += page.treeBytes();
-            if (bytes > MemberClientFactory.MEMORY_PER_MEMBER_BYTES) {
-                throw MemberException.refused(
-                        member,
-                        "the list of "
-                                + resource.type()
-                                + " exceeds the member's share of memory; raise the Java heap"
-                                + " size");
-            }
-            for (JsonNode item : page.items("items")) {
+            allowance.charge(page.treeBytes());
+for (JsonNode item : page.items("items")) {
                 items.add(resource.withKind(item.deepCopy()));
             }
             continueToken = page.text("metadata", "continue");

@@ -1,4 +1,6 @@
 package dev.portolan.members.view;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.members.connect.MemoryAllowance;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -40,7 +42,10 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
 
     private static final int MAX_PODS = 150_000;
 
-    private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
+    /** The memory of a node's, pod's or container's usage, without its name. */
+private static final int BYTES_PER_ENTRY = 192;
+
+private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
 
     private final MemberLink.Source links;
     private final Cache<ClusterName, CompletableFuture<MemberUsage>> recent;
@@ -75,8 +80,9 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                 .start(() -> {
                     try {
                         MemberLink link = links.to(member);
-                        Optional<MemberUsage> served = fromMetricsServer(link);
-                        result.complete(served.isPresent() ? served.get() : fromKubelets(link));
+                        var allowance = new MemoryAllowance(member, "the list of metrics");
+Optional<MemberUsage> served = fromMetricsServer(link, allowance);
+                        result.complete(served.isPresent() ? served.get() : fromKubelets(link, allowance));
                     } catch (MemberException e) {
                         result.completeExceptionally(e);
                     } catch (InterruptedException | RuntimeException e) {
@@ -91,35 +97,35 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
         return result;
     }
 
-    private static Optional<MemberUsage> fromMetricsServer(MemberLink link)
+    private static Optional<MemberUsage> fromMetricsServer(MemberLink link, MemoryAllowance allowance)
             throws InterruptedException {
         List<NodeUsage> nodes = new ArrayList<>();
         List<PodUsage> pods = new ArrayList<>();
-        try (JsonResponse response = link.get(METRICS_API + "nodes")) {
+        try (JsonResponse response = link.get(METRICS_API + "nodes").withDeadline()) {
             if (!response.isSuccess()) {
                 return Optional.empty();
             }
             response.forEachItem(
                     "items",
                     Set.of(),
-                    item -> add(nodes, UsageParser.nodeMetrics(item), MAX_NODES));
+                    item -> { NodeUsage node = UsageParser.nodeMetrics(item); charge(allowance, node.name()); add(nodes, node, MAX_NODES); });
         }
-        try (JsonResponse response = link.get(METRICS_API + "pods")) {
+        try (JsonResponse response = link.get(METRICS_API + "pods").withDeadline()) {
             link.requireSuccess(response);
             response.forEachItem(
-                    "items", Set.of(), item -> add(pods, UsageParser.podMetrics(item), MAX_PODS));
+                    "items", Set.of(), item -> add(pods, charged(allowance, UsageParser.podMetrics(item)), MAX_PODS));
         }
         return Optional.of(new MemberUsage(nodes, pods, List.of()));
     }
 
-    private static MemberUsage fromKubelets(MemberLink link) throws InterruptedException {
+    private static MemberUsage fromKubelets(MemberLink link, MemoryAllowance allowance) throws InterruptedException {
         List<String> names = new ArrayList<>();
-        try (JsonResponse response = link.get("api/v1/nodes?resourceVersion=0")) {
+        try (JsonResponse response = link.get("api/v1/nodes?resourceVersion=0").withDeadline()) {
             link.requireSuccess(response);
             response.forEachItem(
                     "items",
                     Set.of(),
-                    node -> add(names, node.at("/metadata/name").asText(), MAX_NODES));
+                    node -> { String name = node.at("/metadata/name").asText(); charge(allowance, name); add(names, name, MAX_NODES); });
         }
         List<NodeUsage> nodes = new ArrayList<>();
         List<PodUsage> pods = new ArrayList<>();
@@ -127,7 +133,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
         List<Callable<MemberUsage>> reads =
                 names.stream()
                         .<Callable<MemberUsage>>map(
-                                name -> () -> fromKubelet(link, name, MAX_PODS / names.size()))
+                                name -> () -> fromKubelet(link, name, MAX_PODS / names.size(), allowance))
                         .toList();
         try (var executor =
                 Executors.newFixedThreadPool(CONCURRENT_KUBELETS, Thread.ofVirtual().factory())) {
@@ -140,19 +146,18 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                     pods.addAll(result.resultNow().pods().values());
                 } else {
                     problems.add(
-                            "no metrics from node "
-                                    + names.get(i)
+                            "no metrics from node " + MessageText.abbreviate(names.get(i))
                                     + ": "
                                     + (result.isCancelled()
                                             ? "no answer in time"
-                                            : result.exceptionNow().getMessage()));
+                                            : MessageText.abbreviate(String.valueOf(result.exceptionNow().getMessage()))));
                 }
             }
         }
         return new MemberUsage(nodes, pods, problems);
     }
 
-    private static MemberUsage fromKubelet(MemberLink link, String node, int maxPods)
+    private static MemberUsage fromKubelet(MemberLink link, String node, int maxPods, MemoryAllowance allowance)
             throws InterruptedException {
         String path = MemberObjectReader.path(ResourceKey.of(ResourceType.NODES, node));
         try (JsonResponse response =
@@ -165,7 +170,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                             Set.of("node"),
                             item ->
                                     UsageParser.podSummary(item)
-                                            .ifPresent(pod -> add(pods, pod, maxPods)));
+                                            .ifPresent(pod -> add(pods, charged(allowance, pod), maxPods)));
             return new MemberUsage(
                     UsageParser.nodeSummary(node, summary.at("node")).stream().toList(),
                     pods,
@@ -173,7 +178,17 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
         }
     }
 
-    private static <T> void add(List<T> items, T item, int limit) {
+    private static PodUsage charged(MemoryAllowance allowance, PodUsage pod) {
+charge(allowance, pod.namespace().name() + pod.name());
+pod.containers().keySet().forEach(container -> charge(allowance, container));
+return pod;
+}
+
+private static void charge(MemoryAllowance allowance, String name) {
+allowance.charge(BYTES_PER_ENTRY + (long) Character.BYTES * name.length());
+}
+
+private static <T> void add(List<T> items, T item, int limit) {
         if (items.size() >= limit) {
             throw new IllegalArgumentException("the response has more than " + limit + " items");
         }

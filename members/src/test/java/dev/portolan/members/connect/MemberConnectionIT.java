@@ -1,4 +1,5 @@
 package dev.portolan.members.connect;
+import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -138,7 +139,21 @@ class MemberConnectionIT {
     }
 
     @Test
-    void onlyADefiniteAnswerIsARefusal() {
+void discoveryEndsBeforeItFillsTheHeap() {
+String huge = resourceList("v1", "x".repeat(1 << 20), "Huge");
+List<String> groups = new ArrayList<>();
+for (int i = 0; i < 10_000; i++) {
+documents.put("/apis/g" + i + "/v1", huge);
+groups.add("{'versions': [{'groupVersion': 'g" + i + "/v1'}]}");
+}
+documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
+documents.put("/apis", "{'kind': 'APIGroupList', 'groups': " + groups + "}");
+
+assertThatThrownBy(this::discover).hasMessageContaining("the list of APIs exceeds");
+}
+
+@Test void onlyADefiniteAnswerIsARefusal() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put("/apis", "{'kind': 'APIGroupList'}");
         documents.put("/api/v1", resourceList("v1", "services", "Service"));

@@ -1,4 +1,10 @@
 package dev.portolan.members.view;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.Optional;
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberCredentials;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,4 +45,30 @@ class JsonResponseIT {
             vertx.close().await();
         }
     }
+
+@Test
+@Timeout(60)
+void metricsEndBeforeTheyFillTheHeap() {
+var member = new ClusterName("fra");
+String item = "{\"timestamp\": \"2026-05-01T12:00:00Z\", \"metadata\": {\"name\": \"%s\"}},".formatted("x".repeat(2 << 20));
+Vertx vertx = Vertx.vertx();
+int port = vertx.createHttpServer().requestHandler(request -> {
+request.response().setChunked(true).write("{\"items\": [");
+repeat(request.response(), item);
+}).listen(0, "127.0.0.1").await().actualPort();
+var anonymous = new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
+try (var clients = new MemberClientFactory(Duration.ofSeconds(5));
+ var connection = new MemberConnection(member, clients.open("http://127.0.0.1:" + port, anonymous), Duration.ofSeconds(5));
+ var client = LoopbackClients.streaming(vertx, member, port)) {
+var reader = new ResourceMetricsReader(_ -> new MemberLink(client, connection, new FederationUid("ours")), Duration.ZERO);
+
+assertThatThrownBy(() -> reader.usage(member)).hasMessageContaining("the list of metrics exceeds");
+} finally {
+vertx.close().await();
+}
+}
+
+private static void repeat(HttpServerResponse response, String text) {
+response.write(text).onSuccess(_ -> repeat(response, text));
+}
 }

@@ -1,4 +1,6 @@
 package dev.portolan.model.cluster;
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Set;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableSortedMap;
@@ -34,7 +36,8 @@ import java.util.function.Function;
  * @param deletion present once the template is deleted, which is a cause in every member
  * @param members the causes in single members
  * @param onDelete the setting that a deleted template or policy had
- * @param keptFor the object for whose sake each member's copy is released instead of deleted
+  * @param keptFor the object for whose sake each member's copy is released instead of deleted
+ * @param podsIn the members that may still run pods of a deleted workload of this name, for which a successor may have to wait. It is no cause.
  */
 @RecordBuilder
 public record Removal(
@@ -43,7 +46,7 @@ public record Removal(
         Optional<Deletion> deletion,
         Map<ClusterName, RemovalCause> members,
         Optional<OnDelete> onDelete,
-        Map<ClusterName, TemplateRef> keptFor)
+        Map<ClusterName, TemplateRef> keptFor, Set<ClusterName> podsIn)
         implements RemovalBuilder.With {
     /**
      * The end of a template.
@@ -56,12 +59,13 @@ public record Removal(
         Objects.requireNonNull(template, "template");
         members = ImmutableSortedMap.copyOf(members);
         keptFor = ImmutableSortedMap.copyOf(keptFor);
+podsIn = ImmutableSortedSet.copyOf(podsIn);
     }
 
     /** Returns a record without any cause. */
     public static Removal of(TemplateRef template) {
         return new Removal(
-                template, Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), Map.of());
+                template, Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), Map.of(), Set.of());
     }
 
     /**
@@ -108,7 +112,7 @@ public record Removal(
 
     /** Returns true if nothing is left to record. */
     public boolean saysNothing() {
-        return deletion.isEmpty() && members.isEmpty() && onDelete.isEmpty() && keptFor.isEmpty();
+        return deletion.isEmpty() && members.isEmpty() && onDelete.isEmpty() && keptFor.isEmpty() && podsIn.isEmpty();
     }
 
     public Optional<RemovalCause> causeIn(ClusterName member) {

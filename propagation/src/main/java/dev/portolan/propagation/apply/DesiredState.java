@@ -1,4 +1,6 @@
 package dev.portolan.propagation.apply;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.cluster.Removal;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
@@ -103,13 +105,13 @@ public record DesiredState(
     }
 
     /**
-     * Returns true if a member may have pods of a placed workload that no copy accounts for: a
-     * decision has given it to the member, its policy selects it, or the state may have been lost.
+     * Returns true if a member may have pods of a placed workload that no copy accounts for: a decision has given it or a predecessor to the member, its policy selects it, or the state may have been lost.
      */
     public boolean mayHaveRunIn(ResourceKey key, ClusterName member) {
         return membersOf(key).contains(member)
                 || control().isStale()
-                || byKey.find(key)
+|| hadPredecessorIn(key, member)
+|| byKey.find(key)
                         .flatMap(desired ->
                                 templates.apply(Placement.key(WorkloadRef.of(desired.template()))))
                         .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read))
@@ -119,7 +121,12 @@ public record DesiredState(
                         .isPresent();
     }
 
-    private boolean isSelected(ClusterName member, Placement placement) {
+    /** Returns true if a member may still have pods of a deleted workload of this name. */
+public boolean hadPredecessorIn(ResourceKey key, ClusterName member) {
+return Removal.find(TemplateRef.named(key), templates).filter(removal -> removal.podsIn().contains(member)).isPresent();
+}
+
+private boolean isSelected(ClusterName member, Placement placement) {
         try {
             return placement
                     .policyKey()

@@ -273,10 +273,11 @@ final class MemberViewUpdater {
                 key, managedObjects.find(key).filter(copy -> isUnknownToRestoredStore(key, copy)));
         orphans.update(key, input.desiredState(), member, input.snapshot());
         Map<ResourceKey, PodGroup> all = pods.ownedBy(key);
-        boolean isPlaced = !all.isEmpty() && isPlaced(key);
+        boolean isOurs = !all.isEmpty() && hasOurPods(key);
+boolean isPlaced = isOurs && input.desiredState().byKey().containsKey(key);
         // The pods of other workloads are only counted, so a change of one visits no other.
         List<PodGroup> owned =
-                isPlaced || managedObjects.containsKey(key) ? List.copyOf(all.values()) : List.of();
+                isOurs || managedObjects.containsKey(key) ? List.copyOf(all.values()) : List.of();
         List<PodIdentity> addressed =
                 isPlaced
                         ? owned.stream()
@@ -299,10 +300,10 @@ final class MemberViewUpdater {
                                         pod.traits().binding() == PodGroup.Binding.CORDONED
                                                 && !pod.isTerminating()));
 
-        updateReport(key, owned, isPlaced);
+        updateReport(key, owned, isOurs);
     }
 
-    private void updateReport(ResourceKey key, List<PodGroup> owned, boolean isPlaced) {
+    private void updateReport(ResourceKey key, List<PodGroup> owned, boolean isOurs) {
         List<PodGroup> running = owned.stream().filter(PodGroup::isScheduled).toList();
         // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
         // remaining pods delay its start in another member.
@@ -319,7 +320,7 @@ final class MemberViewUpdater {
                             requestsOf(running),
                             PodGroup.count(running),
                             WorkloadReport.UnschedulablePods.among(owned));
-        } else if (isPlaced && !running.isEmpty()) {
+        } else if (isOurs && !running.isEmpty()) {
             report = WorkloadReport.ofOrphanedPods(requestsOf(running), PodGroup.count(running));
         } else {
             workloads = workloads.without(key);
@@ -347,21 +348,19 @@ final class MemberViewUpdater {
     }
 
     /**
-     * Returns true if a Placement covers the workload, and its object in the member is either
-     * managed by this federation or already deleted.
+     * Returns true if a workload's object in the member is a copy that it was given, or if it is deleted and may have been one.
      */
-    private boolean isPlaced(ResourceKey rootOwner) {
-        return input.desiredState().byKey().containsKey(rootOwner)
-                && (managedObjects.containsKey(rootOwner)
-                        || (input.snapshot()
-                                        .find(rootOwner)
-                                        .map(MemberViewUpdater::isTerminatingCopy)
-                                        .orElseGet(() ->
-                                                input.snapshot().findPods(rootOwner).isEmpty())
-                                && input.desiredState().mayHaveRunIn(rootOwner, member)));
-    }
+private boolean hasOurPods(ResourceKey rootOwner) {
+Document copy = managedObjects.get(rootOwner);
+if (copy != null) {
+return wasGiven(rootOwner, copy);
+}
+DesiredState desired = input.desiredState();
+return input.snapshot().find(rootOwner).map(MemberViewUpdater::isTerminatingCopy).orElseGet(() -> input.snapshot().findPods(rootOwner).isEmpty())
+ && (desired.byKey().containsKey(rootOwner) ? desired.mayHaveRunIn(rootOwner, member) : desired.hadPredecessorIn(rootOwner, member));
+}
 
-    private static boolean isTerminatingCopy(Document object) {
+private static boolean isTerminatingCopy(Document object) {
         return ObjectFields.isTerminating(object)
                 && !ManagedMetadata.contentDigest(object).isEmpty();
     }

@@ -165,8 +165,7 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
                                                 new ServiceRef(
                                                         report.namespace(),
                                                         report.spec().service()),
-                                                report.spec().cluster(),
-                                                stored.flatMap(MemberServiceDiff::read))
+                                                report.spec().cluster(), stored)
                                         .apply(report),
                         Stream.concat(
                                         Stream.of(key),

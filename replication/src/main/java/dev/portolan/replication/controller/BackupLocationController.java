@@ -558,12 +558,12 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                             .filter(point -> point.time().isBefore(horizon))
                             .toList();
             BackupRepository.groupOf(folder)
-                    .filter(_ -> points.size() < MAX_GROUPS && !found.isEmpty())
+                    .filter(_ -> !found.isEmpty())
                     .ifPresent(group ->
                             points.put(group, expired.contains(folder) ? List.of() : found));
         });
-        Map<ResourceKey, Listed> unseen =
-                new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
+        points.keySet().retainAll(Set.copyOf(NamespaceTurns.take(points.keySet(), group -> GroupName.parse(group).namespace(), MAX_GROUPS)));
+Map<ResourceKey, Listed> unseen = new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
         List<Write> writes = new ArrayList<>();
         points.forEach((group, found) -> {
             GroupName name = GroupName.parse(group);

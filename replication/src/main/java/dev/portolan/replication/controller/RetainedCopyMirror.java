@@ -49,8 +49,11 @@ import java.util.stream.Collectors;
 final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedCopyMirror.class);
 
-    /** Bounds what one member can add to the store. */
-    private static final int MAX_PER_MEMBER = 1024;
+    /** With {@link #MAX_BYTES}, this bounds what one member can add to the store. */
+private static final int MAX_PER_MEMBER = 1024;
+
+/** A copy with the longest list of generations has about half of this, as JSON. */
+private static final int MAX_BYTES = 64 << 10;
 
     /** An object that outlives its grace period by this much belongs to a node that is gone. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
@@ -137,12 +140,12 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     /** A restore would believe the dates of a copy, so any member could supply the newest. */
     private List<RetainedCopy> proven(ClusterName member, List<RetainedCopy> copies) {
         var key = FederationKey.in(ports.store());
-        List<RetainedCopy> proven = copies.stream().filter(copy -> copy.isProven(key)).toList();
+        List<RetainedCopy> proven = copies.stream().filter(copy -> copy.statusDocument().toBytes().length <= MAX_BYTES && copy.isProven(key)).toList();
         if (proven.size() == copies.size()) {
             withUnproven.remove(member);
         } else if (withUnproven.add(member)) {
             String message =
-                    "%d of its RetainedCopies have no grant of this federation, and cannot be restored"
+                    "%d of its RetainedCopies are too large or have no grant of this federation, and cannot be restored"
                             .formatted(copies.size() - proven.size());
             LOG.warn("event=retained-copies-ignored member={} reason=\"{}\"", member, message);
             ports.get(MemberCluster.key(member))
@@ -169,7 +172,7 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
                 members.list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of());
         Map<String, String> uids =
                 found.stream().collect(Collectors.toMap(Document::name, Document::uid));
-        for (RetainedCopy copy : withinLimit(proven(member, read(found, member)))) {
+        for (RetainedCopy copy : NamespaceTurns.take(proven(member, read(found, member)), next -> next.group().namespace(), MAX_PER_MEMBER)) {
             Optional<RetainedCopy> mirror = Optional.ofNullable(unseen.remove(copy.name()));
             var wanted =
                     new RetainedCopy.Spec(
@@ -198,18 +201,6 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
             }
         }
         unseen.values().forEach(this::forget);
-    }
-
-    /** Takes one copy of each namespace in turn, so that no namespace crowds out another. */
-    private static List<RetainedCopy> withinLimit(List<RetainedCopy> copies) {
-        Map<Namespace, Integer> counts = new HashMap<>();
-        Map<String, Integer> turns = new HashMap<>();
-        copies.forEach(copy ->
-                turns.put(copy.name(), counts.merge(copy.group().namespace(), 1, Integer::sum)));
-        return copies.stream()
-                .sorted(Comparator.comparing(copy -> turns.getOrDefault(copy.name(), 0)))
-                .limit(MAX_PER_MEMBER)
-                .toList();
     }
 
     private void create(RetainedCopy copy, Instant now) {

@@ -228,7 +228,7 @@ public final class VerbDispatcher {
         ApiRequest request = resourceRequest.request();
         return !resourceRequest.isDryRun()
                 && (request.method().equals("POST")
-                        || request.contentType().contains("apply-patch"));
+                        || RequestBodyParser.isApply(request));
     }
 
     private static void requireKnownSubresource(ResourceRequest resourceRequest) {

@@ -183,7 +183,7 @@ final class MemberPodHandler {
      */
     Optional<ApiResponse> write(ResourceRequest request) throws InterruptedException {
         // An apply may be about to create a template of that name.
-        boolean mayCreate = request.request().contentType().contains("apply-patch");
+        boolean mayCreate = RequestBodyParser.isApply(request.request());
         if (request.name().isEmpty()
                 || (mayCreate && !members.exists(QualifiedNames.suffix(request.name())))) {
             return Optional.empty();

@@ -50,3 +50,7 @@ spec:
                   type: object
                   description: "The members whose copy is released instead of deleted, each with the object that had onDelete: Keep."
                   additionalProperties: {$ref: dev.portolan.TemplateRef}
+                podsIn:
+                  type: array
+                  description: The members that may still run pods of a deleted workload of this name. A Job or a writer to volumes that takes the name waits for them.
+                  items: {type: string}

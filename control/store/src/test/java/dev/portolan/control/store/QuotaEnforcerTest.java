@@ -1,4 +1,5 @@
 package dev.portolan.control.store;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,7 +51,17 @@ final class QuotaEnforcerTest {
     }
 
     @Test
-    void aFullNamespaceStillAcceptsAFailover() {
+void aMembersExportsUseNoQuotaOfTheirNamespace() {
+for (String name : List.of("a.liar", "b.liar")) {
+unlimitedStore.write(Write.create(new ResourceKey(ResourceType.MEMBER_SERVICES, Namespace.of("shop"), name), content(0)));
+}
+
+create("shop", "a", 0);
+
+assertThat(store.getLocal(key("shop", "a"))).isPresent();
+}
+
+@Test void aFullNamespaceStillAcceptsAFailover() {
         create("shop", "a", 0);
         create("shop", "b", 0);
         var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, Namespace.of("shop"), "db");

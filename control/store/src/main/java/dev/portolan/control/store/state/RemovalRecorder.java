@@ -1,4 +1,5 @@
 package dev.portolan.control.store.state;
+import java.util.HashSet;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -141,11 +142,22 @@ final class RemovalRecorder {
             placement.ifPresent(found -> recordKeeping(found, key, found.objects(key)));
             if (placement.filter(found -> hasNoCopies(object, found)).isEmpty()) {
                 recordDeletion(TemplateRef.of(object), object);
-            }
+placement.filter(found -> found.spec().request().pods() > 0).ifPresent(found -> recordPods(key, found));
+}
         }
     }
 
-    private Optional<Placement> placementOf(StoredObject template) {
+    /** The Placement's memory of its members ends with it, but their pods may take longer to stop. */
+private void recordPods(ResourceKey workload, Placement placement) {
+updateByName(workload, known -> {
+Set<ClusterName> members = new HashSet<>(known.podsIn());
+members.addAll(placement.members());
+placement.status().decidedClusters().forEach(members::add);
+return known.withPodsIn(members);
+});
+}
+
+private Optional<Placement> placementOf(StoredObject template) {
         return state.get(Placement.key(WorkloadRef.of(template)))
                 .flatMap(placement -> read(placement.content()));
     }

@@ -74,12 +74,15 @@ public final class StorageUsage {
         return byNamespace.get(namespace).orElse(Amount.ZERO);
     }
 
-    /** A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. */
+    /** A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. Any member can add MemberServices to a namespace, so they count only in the total. */
     StorageUsage plus(ResourceKey key, Amount change) {
         if (change.equals(Amount.ZERO) || key.type().equals(ResourceType.REMOVALS)) {
             return this;
         }
-        Namespace namespace = key.namespace();
+        if (key.type().equals(ResourceType.MEMBER_SERVICES)) {
+return new StorageUsage(total.plus(change), byNamespace);
+}
+Namespace namespace = key.namespace();
         Amount sum = in(namespace).plus(change);
         return new StorageUsage(
                 total.plus(change),

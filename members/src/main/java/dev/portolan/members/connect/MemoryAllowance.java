@@ -1,0 +1,36 @@
+package dev.portolan.members.connect;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the memory of one result that is collected from a member's responses, each of which {@link
+ * ResponseBudget} bounds only while it arrives. Thread-safe.
+ */
+public final class MemoryAllowance {
+    private final ClusterName member;
+    private final String result;
+    private final AtomicLong remainingBytes = new AtomicLong(MemberClientFactory.MEMORY_PER_MEMBER_BYTES);
+
+    /**
+     * @param result what is collected, such as "the list of pods"
+     */
+    public MemoryAllowance(ClusterName member, String result) {
+        this.member = member;
+        this.result = result;
+        
+    }
+
+    /**
+     * Counts a further part of the result.
+     *
+     * @throws MemberException REFUSED if the result has become too large
+     */
+    public void charge(long bytes) {
+        if (remainingBytes.addAndGet(-bytes) < 0) {
+            throw MemberException.refused(member, result + " exceeds the member's share of memory; raise the Java heap size");
+        }
+    }
+}
