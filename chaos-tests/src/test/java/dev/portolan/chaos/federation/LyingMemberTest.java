@@ -1,4 +1,5 @@
 package dev.portolan.chaos.federation;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -365,4 +366,18 @@ final class LyingMemberTest {
                     }
                 });
     }
+
+@Test
+void aStatusThatNoClientCouldReadIsNotStored(@TempDir Path directory) {
+var federation = new VirtualFederation(1, directory);
+federation.play(new Act.Apply("web"), new Act.Wait(10));
+var service = new ResourceKey(ResourceType.SERVICES, Manifests.APPS, "web");
+
+for (Object hostname : List.of("lb.example.org", 7, "x".repeat(200_000))) {
+federation.member("alpha").put(service, root -> root.withObject("/status/loadBalancer").set("ingress", Json.tree(List.of(Map.of("hostname", hostname)))));
+federation.play(new Act.Wait(5));
+
+assertThat(federation.operator.get(service).orElseThrow().at("status").findValuesAsText("hostname")).containsExactly("lb.example.org");
+}
+}
 }

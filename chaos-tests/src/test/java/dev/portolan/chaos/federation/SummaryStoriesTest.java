@@ -111,7 +111,8 @@ private void startJob(String member) {
         apply(
                 """
                 {apiVersion: batch/v1, kind: Job, metadata: {namespace: apps, name: once},
-                 spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: "busybox:1", command: [sleep, "3600"]}]}}}}
+                 spec: {template: {metadata: {annotations: {simulator.portolan.dev/run-ms: "3600000"}},
+                 spec: {restartPolicy: Never, containers: [{name: main, image: "busybox:1", command: [sleep, "3600"]}]}}}}
                 """);
     }
 

@@ -135,8 +135,7 @@ final class VirtualLeader implements ControlEndpoint {
                         store,
                         MemberWriteObserver.NONE,
                         new MembersRuntime.Extensions(
-                                verbs.copyAdmission(),
-                                MetricSource.NONE,
+                                verbs.copyAdmission(), (type, object) -> kinds.current().typeError(type, object), MetricSource.NONE,
                                 ExternalSecretSource.NONE,
                                 host),
                         MembersOptions.DEFAULTS,

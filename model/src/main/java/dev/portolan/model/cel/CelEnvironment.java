@@ -119,7 +119,7 @@ public final class CelEnvironment {
             throw new CelException(
                     "an expression may build at most "
                             + MAX_COMPUTED_MAPS
-                            + " maps with computed keys");
+                            + " maps with computed keys or none");
         }
         return new CelProgram(text, syntaxTree(compiler.check(parsed)), variables, functions);
     }
@@ -154,8 +154,8 @@ public final class CelEnvironment {
 
     private static boolean isComputedMap(CelExpr expr) {
         return switch (expr.getKind()) {
-            case MAP ->
-                    expr.map().entries().stream()
+            // The keys of an empty map take the type with which it is used.
+case MAP -> expr.map().entries().isEmpty() || expr.map().entries().stream()
                             .anyMatch(entry ->
                                     entry.key().getKind() != CelExpr.ExprKind.Kind.CONSTANT);
             case CALL -> expr.call().function().equals(Evaluation.MAP_INSERT);

@@ -152,9 +152,10 @@ final class CelProgramTest {
                 .hasMessageContaining("too large");
     }
 
-    @Test
-    void refusesAnExpressionWhoseTypeGrowsExponentially() {
-        assertThatThrownBy(() -> ENVIRONMENT.compile("[1]" + ".map(a, {a: a})".repeat(40)))
+    @ParameterizedTest
+@ValueSource(strings = {".map(a, {a: a})", ".map(x, [{}].filter(a, a[x] == x))"})
+void refusesAnExpressionWhoseTypeGrowsExponentially(String step) {
+        assertThatThrownBy(() -> ENVIRONMENT.compile("[1]" + step.repeat(30)))
                 .hasMessageContaining("maps with computed keys");
     }
 }

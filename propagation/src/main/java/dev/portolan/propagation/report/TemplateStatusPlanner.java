@@ -1,4 +1,5 @@
 package dev.portolan.propagation.report;
+import java.util.function.BiPredicate;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -80,7 +81,8 @@ final class TemplateStatusPlanner {
                         .isPresent();
     }
 
-    List<Write> plan(ResourceKey key) {
+    /** @param isStorable decides whether a template may be replaced by a version with a new status */
+List<Write> plan(ResourceKey key, BiPredicate<StoredObject, Document> isStorable) {
         Optional<DesiredObject> desired = snapshot.desired(key);
         Map<ClusterName, Boolean> upToDate = desired.map(this::upToDate).orElse(Map.of());
         Optional<Write> placementStatus =
@@ -91,7 +93,7 @@ final class TemplateStatusPlanner {
                 snapshot.objects()
                         .find(key)
                         .filter(_ -> isAggregated(key.type(), snapshot))
-                        .flatMap(template -> planTemplate(template, desired, upToDate));
+                        .flatMap(template -> planTemplate(template, desired, upToDate).filter(next -> isStorable.test(template, next)).map(next -> Write.replace(desired.map(DesiredObject::template).orElse(template), next)));
         return Stream.concat(placementStatus.stream(), templateStatus.stream()).toList();
     }
 
@@ -183,7 +185,7 @@ final class TemplateStatusPlanner {
     }
 
     /** An unplaced template is updated only if it still has an aggregated status. */
-    private Optional<Write> planTemplate(
+    private Optional<Document> planTemplate(
             StoredObject template,
             Optional<DesiredObject> placed,
             Map<ClusterName, Boolean> upToDate) {
@@ -224,7 +226,7 @@ final class TemplateStatusPlanner {
                                     next.filter(_ -> !input.placedCopies().isEmpty())
                                             .orElse(template.content())));
         }
-        return next.map(changed -> Write.replace(desired.template(), changed));
+        return next;
     }
 
     /**

@@ -1,4 +1,8 @@
 package dev.portolan.propagation.report;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.StoredObject;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
@@ -37,7 +41,7 @@ import java.util.stream.Stream;
 /**
  * Writes the status of one template and of its Placement. Every write has a revision precondition.
  */
-public record TemplateStatusReporter(LeaderContext leader) implements Reconciler<ResourceKey> {
+public final class TemplateStatusReporter implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(TemplateStatusReporter.class);
 
     /** The first observation of a member without a copy wakes no template. */
@@ -46,8 +50,20 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
     /** A refusal depends on the member's nodes, whose changes wake no template. */
     private static final Duration REFUSAL_CHECK_INTERVAL = Duration.ofSeconds(10);
 
-    @Override
-    public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+    /** No storage quota refuses a status, so this bounds what the members add to a template. */
+private static final int MAX_STATUS_BYTES = 128 << 10;
+
+private final LeaderContext leader;
+private final StatusCheck check;
+private final SkippedObjectReporter setAside;
+
+public TemplateStatusReporter(LeaderContext leader, StatusCheck check) {
+this.leader = leader;
+this.check = check;
+setAside = leader.newSkippedObjectReporter(LOG);
+}
+
+@Override public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
                 leader.feed()
                         .subscribe(change ->
@@ -93,7 +109,7 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
             return ReconcileResult.after(delay.get());
         }
         var planner = new TemplateStatusPlanner(snapshot, views, leader.federation(), now);
-        List<Write> writes = planner.plan(key);
+        List<Write> writes = planner.plan(key, this::isStorable);
         if (writes.stream().anyMatch(write -> leader.isOutdated(snapshot, write.key()))) {
             return ReconcileResult.DONE;
         }
@@ -113,7 +129,15 @@ public record TemplateStatusReporter(LeaderContext leader) implements Reconciler
                 .orElse(result);
     }
 
-    private void report(ResourceKey key, UnhealthyMember member) {
+    private boolean isStorable(StoredObject template, Document next) {
+var status = Document.wrap(Json.mapper().createObjectNode().set("status", next.at("status")));
+Optional<String> problem = status.toBytes().length > MAX_STATUS_BYTES
+ ? Optional.of("it exceeds " + (MAX_STATUS_BYTES >> 10) + " KiB") : check.problem(template.key().type(), status);
+problem.ifPresent(why -> setAside.report(template, new DocumentException("status", "the members' report is not stored: " + why)));
+return problem.isEmpty();
+}
+
+private void report(ResourceKey key, UnhealthyMember member) {
         String why =
                 "no replica has stayed ready in %s since %s, so its replicas move if another member can take them"
                         .formatted(

@@ -1,4 +1,5 @@
 package dev.portolan.propagation.runtime;
+import dev.portolan.propagation.report.StatusCheck;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
@@ -94,14 +95,12 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** The ports that other modules implement. */
     public record Extensions(
-            CopyAdmission admission,
-            MetricSource metrics,
+            CopyAdmission admission, StatusCheck statuses, MetricSource metrics,
             ExternalSecretSource secrets,
             MembersHost host) {
         public static final Extensions NONE =
                 new Extensions(
-                        CopyAdmission.NONE,
-                        MetricSource.NONE,
+                        CopyAdmission.NONE, StatusCheck.NONE, MetricSource.NONE,
                         ExternalSecretSource.NONE,
                         MembersHost.LIVE);
     }
@@ -268,7 +267,7 @@ public final class MembersRuntime implements AutoCloseable {
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
-                ofReports("template-status", TemplateStatusReporter::new)
+                ofReports("template-status", leader -> new TemplateStatusReporter(leader, extensions.statuses()))
                         .withBatchDelay(STATUS_DELAY),
                 ofReports("member-services", ServiceReporter::new),
                 LoadBalancerResolver.of(store, events, InetAddress::getAllByName),

@@ -1,4 +1,5 @@
 package dev.portolan.propagation.copies;
+import dev.portolan.propagation.report.StatusCheck;
 
 import static dev.portolan.members.MemberTestManifests.FEDERATION;
 
@@ -141,7 +142,7 @@ final class ModelFederation implements CopyWriter {
                                 counted(
                                         "template-status",
                                         key -> key,
-                                        new TemplateStatusReporter(leader)),
+                                        new TemplateStatusReporter(leader, StatusCheck.NONE)),
                                 counted(
                                         "disruption-budgets",
                                         key -> key,

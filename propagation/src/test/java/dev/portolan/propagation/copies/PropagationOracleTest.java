@@ -1,4 +1,5 @@
 package dev.portolan.propagation.copies;
+import dev.portolan.propagation.report.StatusCheck;
 
 import static dev.portolan.members.MemberTestManifests.json;
 
@@ -160,7 +161,7 @@ class PropagationOracleTest {
         LeaderContext leader = federation.leader;
         assertThat(leader.reportedViews().all()).isEqualTo(leader.views().all());
         Revision revision = leader.store().revision();
-        var templates = new TemplateStatusReporter(leader);
+        var templates = new TemplateStatusReporter(leader, StatusCheck.NONE);
         var services = new ServiceReporter(leader);
         for (ResourceKey key : federation.snapshot().objects().keySet()) {
             assertThat(templates.reconcile(key).writes()).as("status of %s", key).isEmpty();

@@ -1,4 +1,5 @@
 package dev.portolan.replication.status;
+import com.google.common.collect.Iterables;
 
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Divergence;
@@ -18,7 +19,10 @@ import java.util.List;
 final class DivergenceStatus {
     private static final String TYPE = "DivergenceRetained";
 
-    private DivergenceStatus() {}
+    /** Bounds what one member adds to the store for a group. */
+private static final int MAX_LISTED = 32;
+
+private DivergenceStatus() {}
 
     /**
      * Returns the status with the members' reports. An unreachable member keeps its last report.
@@ -30,8 +34,8 @@ final class DivergenceStatus {
             String name = group.name().group();
             group.volumeGroups()
                     .forEach((member, volumeGroup) -> {
-                        String node = volumeGroup.status().host().node();
-                        for (Divergence kept : volumeGroup.status().divergences()) {
+                        String node = MessageText.abbreviate(volumeGroup.status().host().node());
+                        for (Divergence kept : Iterables.limit(volumeGroup.status().divergences(), MAX_LISTED)) {
                             found.add(
                                     new Divergence.Located(
                                             member,
@@ -39,7 +43,7 @@ final class DivergenceStatus {
                                             node,
                                             kept.epoch(),
                                             kept.bytes(),
-                                            kept.path()));
+                                            MessageText.abbreviate(kept.path())));
                         }
                     });
             status.divergences().stream()

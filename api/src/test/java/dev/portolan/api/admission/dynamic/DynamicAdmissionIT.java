@@ -1,4 +1,6 @@
 package dev.portolan.api.admission.dynamic;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 import static dev.portolan.api.admission.dynamic.AdmissionManifests.collectionOf;
 import static dev.portolan.api.admission.dynamic.AdmissionManifests.merge;
@@ -181,8 +183,9 @@ final class DynamicAdmissionIT {
         assertThat(admin.send("DELETE", path, "").code()).isEqualTo(200);
     }
 
-    @Test
-    void theGarbageCollectorIsBlockedUnlessTheNamespaceIsBeingDeleted() {
+    @ParameterizedTest
+@ValueSource(booleans = {false, true})
+void theGarbageCollectorIsBlockedUnlessTheNamespaceIsBeingDeleted(boolean isKubeFed) {
         mustCreate(admin, DEFAULT.configMap("a"));
         install(DEFAULT.policy("a", DENY));
         installWebhooks("mutating: [{path: deny}]");
@@ -195,7 +198,7 @@ final class DynamicAdmissionIT {
                         "",
                         "",
                         new byte[0],
-                        UserIdentity.GARBAGE_COLLECTOR);
+                        isKubeFed ? UserIdentity.TRANSLATOR : UserIdentity.GARBAGE_COLLECTOR);
 
         var api =
                 InProcessApi.over(server.store(), Instant.EPOCH, false, TranslationAdmission.NONE);
