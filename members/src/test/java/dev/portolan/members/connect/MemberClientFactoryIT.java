@@ -15,12 +15,15 @@ import io.fabric8.kubernetes.api.model.WatchEvent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -53,6 +56,46 @@ class MemberClientFactoryIT {
                                         Optional.of("the-token"),
                                         Optional.empty())))
                 .isEqualTo("Bearer the-token");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {302, 307})
+    void followsNoRedirect(int code) throws InterruptedException {
+        var member = new ClusterName("fra");
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        List<String> paths = new CopyOnWriteArrayList<>();
+        try (var clients = new MemberClientFactory(TIMEOUT)) {
+            int port =
+                    clients.vertx()
+                            .createHttpServer()
+                            .requestHandler(request -> {
+                                paths.add(request.path());
+                                request.response()
+                                        .setStatusCode(code)
+                                        .putHeader("Location", "/elsewhere")
+                                        .end();
+                            })
+                            .listen(0, "127.0.0.1")
+                            .await()
+                            .actualPort();
+            try (var connection =
+                            new MemberConnection(
+                                    member,
+                                    clients.open("http://127.0.0.1:" + port, credentials),
+                                    TIMEOUT);
+                    var streaming = LoopbackClients.streaming(clients.vertx(), member, port);
+                    var response = streaming.send("GET", "version", Map.of(), Optional.empty());
+                    var stream = streaming.openStream("GET", "version", Map.of(), new byte[0])) {
+                assertThat(
+                                List.of(
+                                        connection.api().get("version").code(),
+                                        response.status(),
+                                        stream.status()))
+                        .containsOnly(code);
+            }
+        }
+        assertThat(paths).containsOnly("/version");
     }
 
     @Test
