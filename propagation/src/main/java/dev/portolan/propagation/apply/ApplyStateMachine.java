@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 public final class ApplyStateMachine {
     private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(5);
 
+    /** Room for the defaults and the status that a member adds to a small manifest. */
+    private static final int MAX_ADDED_BYTES = 8 << 10;
+
     /** After this many repairs in a series, each further one backs off. */
     private static final int PROMPT_REPAIRS = 10;
 
@@ -292,7 +295,7 @@ public final class ApplyStateMachine {
                             state,
                             state.driftBaseline(),
                             live.filter(_ -> patch.verb() != CopyPlan.Verb.RELEASE),
-                            patch.cached(),
+                            Optional.of(patch),
                             now);
             case Applied(CopyPlan.Apply apply, Document live) -> {
                 Set<String> differing = DriftDetector.differingPaths(apply.body(), live);
@@ -301,7 +304,7 @@ public final class ApplyStateMachine {
                         state,
                         Optional.of(ImmutableCopy.of(differing)),
                         Optional.of(live),
-                        apply.cached(),
+                        Optional.of(apply),
                         now);
             }
             case Deleted _ ->
@@ -329,15 +332,25 @@ public final class ApplyStateMachine {
             CopyState state,
             Optional<Set<String>> baseline,
             Optional<Document> live,
-            Optional<Document> replaced,
+            Optional<CopyPlan.Apply> sent,
             Instant now) {
+        Optional<Document> replaced = sent.flatMap(CopyPlan.Apply::cached);
+        long knownBytes =
+                Math.max(
+                        sent.map(apply -> apply.body().weight()).orElse(0L),
+                        replaced.map(Document::weight).orElse(0L));
         var write =
                 new RecentWrite(
                         live.map(ApplyStateMachine::asCached), replaced, now.plus(MAX_WATCH_LAG));
+        // The member chooses the size of its response. To forget one costs a repeated write at
+        // most.
+        boolean fits =
+                write.live().map(Document::memoryBytes).orElse(0L)
+                        <= 2 * knownBytes + MAX_ADDED_BYTES;
         return state.with()
                 .failure(Optional.empty())
                 .driftBaseline(baseline)
-                .recentWrite(Optional.of(write))
+                .recentWrite(Optional.of(write).filter(_ -> fits))
                 .build();
     }
 

@@ -7,8 +7,10 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.MoreExecutors;
 
+import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,9 +46,27 @@ final class CopyPodReader {
     /** A pod can be replaced within a second, which no group shows. */
     private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
+    /** The memory of a pod or one of its containers, without the name. */
+    private static final int BYTES_PER_ENTRY = 192;
+
     private record Read(List<PodGroup> groups, CompletableFuture<List<ObservedPod>> pods) {
         boolean answers(List<PodGroup> current) {
             return !pods.isDone() || (!pods.isCompletedExceptionally() && groups.equals(current));
+        }
+
+        int bytes() {
+            return pods.state() != Future.State.SUCCESS
+                    ? 0
+                    : Ints.saturatedCast(
+                            pods.resultNow().stream()
+                                    .flatMap(pod ->
+                                            Stream.concat(
+                                                    Stream.of(pod.name()),
+                                                    pod.containerRequests().keySet().stream()))
+                                    .mapToLong(name ->
+                                            BYTES_PER_ENTRY
+                                                    + (long) Character.BYTES * name.length())
+                                    .sum());
         }
     }
 
@@ -68,7 +89,14 @@ final class CopyPodReader {
                         return TimeUnit.MILLISECONDS.toNanos(clock.millis());
                     }
                 };
-        reads = CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(MAX_AGE).build();
+        reads =
+                CacheBuilder.newBuilder()
+                        .ticker(ticker)
+                        .expireAfterWrite(MAX_AGE)
+                        .concurrencyLevel(1)
+                        .maximumWeight(MemberClientFactory.MEMORY_PER_MEMBER_BYTES / 4)
+                        .weigher((ResourceKey _, Read read) -> read.bytes())
+                        .build();
     }
 
     /**
@@ -77,16 +105,18 @@ final class CopyPodReader {
     synchronized CompletableFuture<List<ObservedPod>> read(
             ResourceKey key, Document copy, List<PodGroup> groups) {
         Read read = reads.getIfPresent(key);
-        if (read == null || !read.answers(groups)) {
-            read =
-                    new Read(
-                            groups,
-                            CompletableFuture.supplyAsync(
-                                    () -> list(copy, groups),
-                                    queues.getUnchecked(key.namespace())));
-            reads.put(key, read);
+        if (read != null && read.answers(groups)) {
+            return read.pods();
         }
-        return read.pods();
+        var next =
+                new Read(
+                        groups,
+                        CompletableFuture.supplyAsync(
+                                () -> list(copy, groups), queues.getUnchecked(key.namespace())));
+        reads.put(key, next);
+        // The cache weighs an entry only when it is written.
+        var _ = next.pods().thenRun(() -> reads.asMap().replace(key, next, next));
+        return next.pods();
     }
 
     private List<ObservedPod> list(Document copy, List<PodGroup> groups) {

@@ -109,6 +109,17 @@ class ApplyStateMachineTest {
     }
 
     @Test
+    void aResponseFarLargerThanTheManifestIsNotKept() {
+        reconcile(0);
+        feed(
+                new ApplyStateMachine.Applied(
+                        creation(),
+                        manifest().edit(root -> root.put("padding", "x".repeat(20_000)))),
+                0);
+        assertThat(state.recentWrite()).isEmpty();
+    }
+
+    @Test
     void serverNormalizationIsNotDrift() {
         reconcile(0);
         Document normalised =

@@ -19,7 +19,13 @@ import dev.portolan.members.health.MemberHealth;
 import dev.portolan.members.health.MemberProber;
 import dev.portolan.members.health.ProbedMember;
 import dev.portolan.members.informer.FleetCacheUsage;
+import dev.portolan.members.informer.PodGroup;
+import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,6 +170,64 @@ class MemberProberIT {
             member.growthBytes = 0;
             var _ = prober.probeIfDue();
             assertThat(member.reasons).containsExactly("Unreachable");
+        }
+    }
+
+    @Test
+    void podsWithHugeNamesAreNotKeptForAnAutoscaler() throws Exception {
+        String pod =
+                """
+                {"metadata": {"namespace": "shop", "name": "%s", "ownerReferences": [
+                  {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "controller": true}]}}
+                """;
+        String resources =
+                """
+                {"groupVersion": "v1", "resources": [{"name": "pods", "kind": "Pod", "namespaced": true}]}
+                """;
+        // Eight such names fill the cache.
+        String name = "x".repeat((int) (MemberClientFactory.MEMORY_PER_MEMBER_BYTES / 64));
+        List<PodGroup> groups = List.of(TestCaches.group(Document.parse(pod.formatted("web-0"))));
+        try (var clients = new MemberClientFactory(Duration.ofSeconds(30))) {
+            int port =
+                    clients.vertx()
+                            .createHttpServer()
+                            .requestHandler(request ->
+                                    request.response()
+                                            .end(
+                                                    request.path().endsWith("/pods")
+                                                            ? "{\"items\": ["
+                                                                    + pod.formatted(name)
+                                                                    + "]}"
+                                                            : resources))
+                            .listen(0, "127.0.0.1")
+                            .await()
+                            .actualPort();
+            var anonymous =
+                    new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
+            try (var connection =
+                    new MemberConnection(
+                            FRA,
+                            clients.open("http://127.0.0.1:" + port, anonymous),
+                            Duration.ofSeconds(30))) {
+                var reader = new CopyPodReader(connection, Runnable::run, InstantSource.system());
+                Function<Integer, List<ObservedPod>> read =
+                        workload ->
+                                reader.read(
+                                                new ResourceKey(
+                                                        ResourceType.DEPLOYMENTS,
+                                                        Namespace.of("shop"),
+                                                        "w" + workload),
+                                                Document.empty(),
+                                                groups)
+                                        .join();
+
+                List<ObservedPod> first = read.apply(0);
+                assertThat(read.apply(0)).isSameAs(first);
+                for (int workload = 1; workload < 9; workload++) {
+                    assertThat(read.apply(workload)).hasSize(1);
+                }
+                assertThat(read.apply(0)).isNotSameAs(first);
+            }
         }
     }
 
