@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.MessageText;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -35,14 +36,25 @@ import java.util.concurrent.TimeoutException;
 public final class MemberApi {
     private static final int EXCERPT_BYTES = 120;
 
+    /** A shorter body is always parsed, so that large ones cannot fail a probe or a Lease. */
+    private static final int SMALL_BODY_BYTES = 64 << 10;
+
     private final ClusterName member;
     private final KubernetesClient client;
     private final RequestDeadline deadline;
+
+    /** Covers the trees that are being built, after {@link ResponseBudget} has let go of them. */
+    private final MemoryAllowance parsing;
+
+    /** Covers all unfinished lists together, since the member can keep many of them open. */
+    private final MemoryAllowance listing;
 
     MemberApi(ClusterName member, KubernetesClient client, Duration timeout) {
         this.member = member;
         this.client = client;
         deadline = new RequestDeadline(timeout);
+        parsing = new MemoryAllowance(member, "the sum of its responses");
+        listing = new MemoryAllowance(member, "the sum of its lists");
     }
 
     /**
@@ -61,8 +73,8 @@ public final class MemberApi {
          */
         MemberException.Reason failure() {
             boolean isAdmission =
-                    message().contains("failed calling webhook")
-                            || message().contains("admission webhook");
+                    wholeMessage().contains("failed calling webhook")
+                            || wholeMessage().contains("admission webhook");
             if (isTransient() && !isAdmission) {
                 return MemberException.Reason.SERVER_ERROR;
             }
@@ -73,8 +85,12 @@ public final class MemberApi {
             return code == 408 || code == 429 || code >= 500;
         }
 
-        /** Returns the server's error message with the HTTP status code. */
+        /** Returns the server's error message, abbreviated, with the HTTP status code. */
         public String message() {
+            return MessageText.abbreviateMiddle(wholeMessage());
+        }
+
+        private String wholeMessage() {
             String message = body.text("message");
             return message.isEmpty() ? "HTTP " + code : message + " (HTTP " + code + ")";
         }
@@ -142,7 +158,9 @@ public final class MemberApi {
         }
         try {
             HttpResponse<byte[]> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new Response(response.code(), parse(response.body()));
+            boolean isList =
+                    request.method().equals("GET") && (path.contains("?") || path.equals("apis"));
+            return new Response(response.code(), parse(response.body(), isList));
         } catch (ExecutionException e) {
             throw unreachable(describe(e), e);
         } catch (TimeoutException e) {
@@ -167,21 +185,27 @@ public final class MemberApi {
     List<Document> list(String path, String query, ApiCatalog.Resource resource) {
         List<Document> items = new ArrayList<>();
         String continueToken = "";
-        var allowance = new MemoryAllowance(member, "the list of " + resource.type());
- do {
-            String next =
-                    continueToken.isEmpty()
-                            ? ""
-                            : "&continue="
-                                    + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
-            Document page =
-                    body(get(path + "?limit=500" + query + next), "list " + resource.type());
-            allowance.charge(page.treeBytes());
-for (JsonNode item : page.items("items")) {
-                items.add(resource.withKind(item.deepCopy()));
-            }
-            continueToken = page.text("metadata", "continue");
-        } while (!continueToken.isEmpty());
+        long heldBytes = 0;
+        try {
+            do {
+                String next =
+                        continueToken.isEmpty()
+                                ? ""
+                                : "&continue="
+                                        + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
+                Document page =
+                        body(get(path + "?limit=500" + query + next), "list " + resource.type());
+                long pageBytes = page.treeBytes();
+                heldBytes += pageBytes;
+                listing.charge(pageBytes);
+                for (JsonNode item : page.items("items")) {
+                    items.add(resource.withKind(item.deepCopy()));
+                }
+                continueToken = page.text("metadata", "continue");
+            } while (!continueToken.isEmpty());
+        } finally {
+            listing.release(heldBytes);
+        }
         return items;
     }
 
@@ -189,7 +213,9 @@ for (JsonNode item : page.items("items")) {
         return new MemberException(
                 member,
                 response.failure(),
-                action + ": " + RemediationHints.withHint(response.code(), response.message()));
+                action
+                        + ": "
+                        + RemediationHints.withHint(response.code(), response.wholeMessage()));
     }
 
     private HttpRequest.Builder buildRequest(
@@ -208,11 +234,16 @@ for (JsonNode item : page.items("items")) {
         return builder.method(method, contentType, content);
     }
 
-    private static Document parse(byte @Nullable [] body) {
+    private Document parse(byte @Nullable [] body, boolean isList) {
         if (body == null || body.length == 0) {
             return Document.empty();
         }
+        long cost = body.length > SMALL_BODY_BYTES ? new JsonCost().of(body) : 0;
+        if (cost > JsonCost.MAX_OBJECT_BYTES && !isList) {
+            throw MemberException.refused(member, "an object needs too much memory");
+        }
         try {
+            parsing.charge(cost);
             return Document.parse(body);
         } catch (DocumentException e) {
             return Document.empty()
@@ -220,6 +251,8 @@ for (JsonNode item : page.items("items")) {
                             root.put(
                                     "message",
                                     "the response is not a JSON object: " + excerpt(body)));
+        } finally {
+            parsing.release(cost);
         }
     }
 

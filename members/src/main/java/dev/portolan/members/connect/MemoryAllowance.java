@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryAllowance {
     private final ClusterName member;
     private final String result;
-    private final AtomicLong remainingBytes = new AtomicLong(MemberClientFactory.MEMORY_PER_MEMBER_BYTES);
+    private final AtomicLong remainingBytes =
+            new AtomicLong(MemberClientFactory.MEMORY_PER_MEMBER_BYTES);
 
     /**
-     * @param result what is collected, such as "the list of pods"
+     * @param result what is collected, such as "the list of APIs"
      */
     public MemoryAllowance(ClusterName member, String result) {
         this.member = member;
         this.result = result;
-        
     }
 
     /**
@@ -30,7 +30,14 @@ public final class MemoryAllowance {
      */
     public void charge(long bytes) {
         if (remainingBytes.addAndGet(-bytes) < 0) {
-            throw MemberException.refused(member, result + " exceeds the member's share of memory; raise the Java heap size");
+            throw MemberException.refused(
+                    member,
+                    result + " exceeds the member's share of memory; raise the Java heap size");
         }
+    }
+
+    /** Takes back a charge, also one that has failed. */
+    void release(long bytes) {
+        remainingBytes.addAndGet(bytes);
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.members.connect;
 
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.MessageText;
 
 import java.security.cert.CertificateException;
 
@@ -10,6 +11,10 @@ import java.security.cert.CertificateException;
  * @param detail the error message of the API server or the network stack
  */
 public record ProbeFailure(Reason reason, String detail) {
+    public ProbeFailure {
+        detail = MessageText.abbreviateMiddle(detail);
+    }
+
     /**
      * The reasons of the condition {@code Ready=False}, each with its remedy. The liveness {@code
      * REFUSING} means that the member is up, so the failure starts no failover; {@code NONE} means

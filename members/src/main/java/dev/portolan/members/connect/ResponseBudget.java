@@ -10,7 +10,9 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,11 +26,10 @@ import java.util.regex.Pattern;
  * collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.
  */
 final class ResponseBudget implements Interceptor {
-    /** Text is held as bytes and as a string. */
-    private static final int COST_PER_BYTE = 2;
+    /** A watch event above this fraction of the budget stays charged while it is parsed. */
+    private static final int LARGE_EVENT_FRACTION = 64;
 
-    /** The memory overhead of one parsed JSON value. */
-    private static final int COST_PER_VALUE_BYTES = 32;
+    private static final long MAX_PARSE_SECONDS = 30;
 
     private static final int COST_PER_PAGE_BYTES = 32 * 1024;
     private static final int PAGE_FRACTION = 4;
@@ -97,8 +98,7 @@ final class ResponseBudget implements Interceptor {
         private final int pageSize;
         private final AtomicLong heldBytes = new AtomicLong();
         private boolean started;
-        private boolean inString;
-        private boolean escaped;
+        private JsonCost json = new JsonCost();
 
         MeteredConsumer(
                 AsyncBody.Consumer<List<ByteBuffer>> next,
@@ -117,15 +117,16 @@ final class ResponseBudget implements Interceptor {
                 return;
             }
             long cost = 0;
+            long eventBytes = 0;
             for (ByteBuffer chunk : chunks) {
                 for (int i = chunk.position(); i < chunk.limit(); i++) {
                     if (isWatch && chunk.get(i) == '\n') {
+                        eventBytes += heldBytes.get() + cost;
                         release(heldBytes);
                         cost = 0;
-                        inString = false;
-                        escaped = false;
+                        json = new JsonCost();
                     } else {
-                        cost += costOf(chunk.get(i));
+                        cost += json.of(chunk.get(i));
                     }
                 }
             }
@@ -149,17 +150,37 @@ final class ResponseBudget implements Interceptor {
                 var _ = body.done().whenComplete((_, _) -> release(heldBytes));
             }
             started = true;
-            next.consume(chunks, body);
+            next.consume(
+                    chunks,
+                    eventBytes > maxBytes / LARGE_EVENT_FRACTION
+                            ? holding(eventBytes, body)
+                            : body);
         }
 
-        private int costOf(byte character) {
-            if (character == '"' && !escaped) {
-                inString = !inString;
-            }
-            escaped = inString && !escaped && character == '\\';
-            return !inString && (character == ',' || character == '{' || character == '[')
-                    ? COST_PER_VALUE_BYTES
-                    : COST_PER_BYTE;
+        /** The reader asks for more once it has handled the events, but not if it was closed. */
+        private AsyncBody holding(long bytes, AsyncBody body) {
+            usedBytes.addAndGet(bytes);
+            var handled = new CompletableFuture<Long>();
+            var _ =
+                    handled.completeOnTimeout(bytes, MAX_PARSE_SECONDS, TimeUnit.SECONDS)
+                            .thenRun(() -> usedBytes.addAndGet(-bytes));
+            return new AsyncBody() {
+                @Override
+                public void consume() {
+                    handled.complete(bytes);
+                    body.consume();
+                }
+
+                @Override
+                public CompletableFuture<Void> done() {
+                    return body.done();
+                }
+
+                @Override
+                public void cancel() {
+                    body.cancel();
+                }
+            };
         }
 
         @Override

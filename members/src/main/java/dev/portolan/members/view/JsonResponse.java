@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.members.connect.JsonCost;
 import dev.portolan.members.connect.StreamedResponse;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -142,6 +143,7 @@ public final class JsonResponse implements AutoCloseable {
     private ObjectNode readObject(JsonParser parser) throws IOException {
         JsonNode node = READER.readTree(parser);
         body.objectBytes = 0;
+        body.treeBytes = 0;
         if (node instanceof ObjectNode object) {
             return object;
         }
@@ -167,10 +169,12 @@ public final class JsonResponse implements AutoCloseable {
 
     /** The body as a blocking stream that counts the bytes since the last complete object. */
     private final class Body extends InputStream {
+        private final JsonCost cost = new JsonCost();
         private Duration timeout = READ_TIMEOUT;
         private ByteBuffer chunk = ByteBuffer.allocate(0);
         private OptionalLong endNanos = OptionalLong.empty();
         private long objectBytes;
+        private long treeBytes;
 
         @Override
         public int read() throws IOException {
@@ -202,10 +206,14 @@ public final class JsonResponse implements AutoCloseable {
                 }
                 chunk = ByteBuffer.wrap(next.get());
                 objectBytes += chunk.remaining();
+                treeBytes += cost.of(next.get());
             }
             if (objectBytes > MAX_OBJECT_BYTES) {
                 throw new IOException(
                         "an object is larger than " + (MAX_OBJECT_BYTES >> 20) + " MiB");
+            }
+            if (treeBytes > JsonCost.MAX_OBJECT_BYTES) {
+                throw new IOException("an object needs too much memory");
             }
             return true;
         }

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.workload.RolloutHistory;
@@ -13,6 +15,7 @@ import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +29,19 @@ import java.util.stream.Collectors;
  * created the object. Otherwise a tenant could gain access to the member's own pods with a
  * ReplicaSet whose selector adopts them.
  *
- * <p>Owners are cached for the life of the instance. Not thread-safe.
+ * <p>Owners are cached, up to a size, for the life of the instance. Not thread-safe.
  */
 final class OwnerChains {
     private static final int MAX_DEPTH = 8;
-    private static final int MAX_CACHED_OWNERS = 50_000;
+
+    /** Holds about 20,000 ordinary owners. */
+    private static final long MAX_CACHED_BYTES = 16 << 20;
+
+    /** The memory of a cached owner, without its text. */
+    private static final int BYTES_PER_OWNER = 400;
+
+    /** Further kinds of owner cause neither a discovery nor a list. */
+    private static final int MAX_PREPARED_KINDS = 32;
 
     /** Controllers shorten their name to this length or more when they derive a name from it. */
     private static final int NAME_PREFIX_LENGTH = 48;
@@ -86,12 +97,19 @@ final class OwnerChains {
             boolean isCopy,
             boolean isAdopted,
             long rolloutRevision,
-            Optional<Reference> controller) {}
+            Optional<Reference> controller) {
+        int textLength() {
+            return name.length()
+                    + created.length()
+                    + controller.map(owner -> owner.toString().length()).orElse(0);
+        }
+    }
 
     private final MemberLink link;
     private final Optional<Namespace> listedNamespace;
     private final Map<String, Optional<Facts>> byUid = new HashMap<>();
-    private final Map<String, Optional<ApiCatalog.Resource>> resources = new HashMap<>();
+    private final Set<String> preparedKinds = new HashSet<>();
+    private long cachedBytes;
 
     /**
      * @param listedNamespace the namespace in which to list each kind of owner once, which saves a
@@ -208,10 +226,11 @@ final class OwnerChains {
         Optional<ApiCatalog.Resource> resource = resourceOf(reference);
         String key = cacheKey(namespace, reference.uid());
         if (resource.isPresent() && !reference.name().isEmpty() && !byUid.containsKey(key)) {
-            if (byUid.size() >= MAX_CACHED_OWNERS) {
+            if (cachedBytes >= MAX_CACHED_BYTES) {
                 byUid.clear();
+                cachedBytes = 0;
             }
-            byUid.put(
+            cache(
                     key,
                     read(resource.get().path(namespace.name(), reference.name()))
                             .filter(owner -> owner.uid().equals(reference.uid()))
@@ -222,23 +241,25 @@ final class OwnerChains {
 
     private Optional<ApiCatalog.Resource> resourceOf(Reference reference)
             throws InterruptedException {
-        String kind = reference.apiVersion() + "/" + reference.kind();
-        if (!resources.containsKey(kind)) {
-
-            Optional<ApiCatalog.Resource> resource =
-                    link.connection()
-                            .findResource(reference.apiVersion(), reference.kind())
-                            .filter(ApiCatalog.Resource::namespaced);
-            resources.put(kind, resource);
-            if (resource.isPresent() && listedNamespace.isPresent()) {
-                preload(resource.get().path(listedNamespace.get().name(), ""));
-            }
+        String kind = MessageText.abbreviate(reference.apiVersion() + "/" + reference.kind());
+        boolean isNew = preparedKinds.size() < MAX_PREPARED_KINDS && preparedKinds.add(kind);
+        MemberConnection connection = link.connection();
+        Optional<ApiCatalog.Resource> resource =
+                (isNew
+                                ? connection.findResource(reference.apiVersion(), reference.kind())
+                                : connection
+                                        .catalog()
+                                        .find(reference.apiVersion(), reference.kind()))
+                        .filter(ApiCatalog.Resource::namespaced);
+        if (isNew && resource.isPresent() && listedNamespace.isPresent()) {
+            preload(resource.get().path(listedNamespace.get().name(), ""));
         }
-        return resources.getOrDefault(kind, Optional.empty());
+        return resource;
     }
 
     private void preload(String path) throws InterruptedException {
-        try (JsonResponse response = link.get(path + "?resourceVersion=0", METADATA_LIST)) {
+        try (JsonResponse response =
+                link.get(path + "?resourceVersion=0", METADATA_LIST).withDeadline()) {
             if (response.isSuccess()) {
                 response.forEachItem("items", Set.of(), item -> remember(Document.wrap(item)));
             }
@@ -246,9 +267,17 @@ final class OwnerChains {
     }
 
     private void remember(Document owner) {
-        if (byUid.size() < MAX_CACHED_OWNERS / 2) {
-            byUid.put(cacheKey(owner.namespace(), owner.uid()), Optional.of(factsOf(owner)));
+        if (cachedBytes < MAX_CACHED_BYTES / 2) {
+            cache(cacheKey(owner.namespace(), owner.uid()), Optional.of(factsOf(owner)));
         }
+    }
+
+    private void cache(String key, Optional<Facts> facts) {
+        byUid.put(key, facts);
+        cachedBytes +=
+                BYTES_PER_OWNER
+                        + (long) Character.BYTES
+                                * (key.length() + facts.map(Facts::textLength).orElse(0));
     }
 
     /**

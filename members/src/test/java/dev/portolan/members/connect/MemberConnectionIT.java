@@ -1,5 +1,4 @@
 package dev.portolan.members.connect;
-import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +25,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,21 +140,22 @@ class MemberConnectionIT {
     }
 
     @Test
-void discoveryEndsBeforeItFillsTheHeap() {
-String huge = resourceList("v1", "x".repeat(1 << 20), "Huge");
-List<String> groups = new ArrayList<>();
-for (int i = 0; i < 10_000; i++) {
-documents.put("/apis/g" + i + "/v1", huge);
-groups.add("{'versions': [{'groupVersion': 'g" + i + "/v1'}]}");
-}
-documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
-documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
-documents.put("/apis", "{'kind': 'APIGroupList', 'groups': " + groups + "}");
+    void discoveryEndsBeforeItFillsTheHeap() {
+        String huge = resourceList("v1", "x".repeat(1 << 20), "Huge");
+        List<String> groups = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            documents.put("/apis/g" + i + "/v1", huge);
+            groups.add("{'versions': [{'groupVersion': 'g" + i + "/v1'}]}");
+        }
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
+        documents.put("/apis", "{'kind': 'APIGroupList', 'groups': " + groups + "}");
 
-assertThatThrownBy(this::discover).hasMessageContaining("the list of APIs exceeds");
-}
+        assertThatThrownBy(this::discover).hasMessageContaining("the list of APIs exceeds");
+    }
 
-@Test void onlyADefiniteAnswerIsARefusal() {
+    @Test
+    void onlyADefiniteAnswerIsARefusal() {
         documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
         documents.put("/apis", "{'kind': 'APIGroupList'}");
         documents.put("/api/v1", resourceList("v1", "services", "Service"));
@@ -202,6 +204,44 @@ assertThatThrownBy(this::discover).hasMessageContaining("the list of APIs exceed
 
         assertThat(new MemberApi.Response(500, denial).failure())
                 .isEqualTo(MemberException.Reason.REFUSED);
+    }
+
+    @Test
+    void aHugeMessageKeepsItsCodeAndHint() {
+        String padding = "x".repeat(100_000);
+        var response =
+                new MemberApi.Response(
+                        422,
+                        Document.empty()
+                                .edit(root ->
+                                        root.put(
+                                                "message",
+                                                "spec: " + padding + " is immutable " + padding)));
+
+        try (var connection = connect("http://127.0.0.1:1")) {
+            assertThat(connection.api().refused("apply", response).getMessage())
+                    .hasSizeLessThan(2_000)
+                    .startsWith("fra: apply: spec: x")
+                    .endsWith(
+                            "x (HTTP 422); undo the change, or delete the object and create it"
+                                    + " again");
+        }
+        assertThat(
+                        List.of(
+                                response.message(),
+                                ProbeFailure.of(422, true, padding + " (HTTP 422)").detail()))
+                .allSatisfy(text -> assertThat(text).hasSizeLessThan(2_000).endsWith("(HTTP 422)"));
+    }
+
+    @Test
+    void anObjectWithAHugeTreeIsNotParsed() {
+        String nested = "{'':".repeat(500) + "0" + "}".repeat(500);
+        documents.put("/object", "{'items': " + Collections.nCopies(400, nested) + "}");
+
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            assertThatThrownBy(() -> connection.api().get("object"))
+                    .hasMessageContaining("too much memory");
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceType;
 
 import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.http.AsyncBody;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 
 /** Runs the real client, with a budget of 1 MiB, against an API server that sends too much. */
@@ -44,6 +46,8 @@ class ResponseBudgetIT {
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/endless", exchange -> repeat(exchange, "x".repeat(8192), 100_000));
         server.createContext("/values", exchange -> repeat(exchange, "{},", 30_000));
+        server.createContext("/nested", exchange -> repeat(exchange, "{\"\":", 6_000));
+        server.createContext("/event", exchange -> repeat(exchange, "x".repeat(300_000) + "\n", 1));
         server.createContext("/lines", exchange -> repeat(exchange, "x".repeat(8192) + "\n", 256));
         server.createContext(
                 "/pages",
@@ -79,10 +83,37 @@ class ResponseBudgetIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"endless", "endless?watch=true", "values", "lines"})
+    @ValueSource(strings = {"endless", "endless?watch=true", "values", "nested", "lines"})
     void abortsOversizedResponseButAllowsLongWatch(String path) {
         assertThatThrownBy(() -> member.api().get(path)).hasMessageContaining(EXCEEDED);
         assertThat(member.api().get("lines?watch=true").code()).isEqualTo(200);
+    }
+
+    @Test
+    void aLargeEventIsChargedUntilItIsHandled() throws Exception {
+        var http = member.client().getHttpClient();
+        var request =
+                http.newHttpRequestBuilder()
+                        .uri(member.client().getMasterUrl() + "event?watch=true")
+                        .build();
+        var reader = new CompletableFuture<AsyncBody>();
+        http.consumeBytes(
+                        request,
+                        (chunks, body) -> {
+                            if (UTF_8.decode(chunks.getLast()).toString().endsWith("\n")) {
+                                reader.complete(body);
+                            } else {
+                                body.consume();
+                            }
+                        })
+                .get()
+                .body()
+                .consume();
+        AsyncBody unhandled = reader.get();
+
+        assertThatThrownBy(() -> member.api().get("event")).hasMessageContaining(EXCEEDED);
+        unhandled.consume();
+        assertThat(member.api().get("event").code()).isEqualTo(200);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.portolan.model.cluster;
 
-/** A failed request to a member cluster. */
+import dev.portolan.model.resource.MessageText;
+
+/** A failed request to a member cluster. The message is abbreviated, since it quotes the member. */
 public final class MemberException extends RuntimeException {
     public enum Reason {
         /** The request timed out, the connection failed, or the member is unknown. */
@@ -24,12 +26,12 @@ public final class MemberException extends RuntimeException {
     private final Reason reason;
 
     public MemberException(ClusterName member, Reason reason, String message) {
-        super(member + ": " + message);
+        super(MessageText.abbreviateMiddle(member + ": " + message));
         this.reason = reason;
     }
 
     public MemberException(ClusterName member, Reason reason, String message, Throwable cause) {
-        super(member + ": " + message, cause);
+        super(MessageText.abbreviateMiddle(member + ": " + message), cause);
         this.reason = reason;
     }
 

@@ -11,6 +11,9 @@ public final class MessageText {
     private static final int MAX_CHARACTERS = 2_048;
     private static final String ELLIPSIS = "...";
 
+    /** Leaves room for a prefix within {@link #MAX_CHARACTERS}. */
+    private static final int MAX_END_CHARACTERS = 800;
+
     private static final int MAX_LISTED = 20;
 
     private MessageText() {}
@@ -51,6 +54,17 @@ public final class MessageText {
     /** Truncates a message to 2,048 characters, since it may quote input of any length. */
     public static String abbreviate(String message) {
         return abbreviate(message, MAX_CHARACTERS);
+    }
+
+    /** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
+    public static String abbreviateMiddle(String message) {
+        if (message.length() <= 2 * MAX_END_CHARACTERS) {
+            return message;
+        }
+        int tail = message.length() - MAX_END_CHARACTERS;
+        return abbreviate(message, MAX_END_CHARACTERS)
+                + message.substring(
+                        Character.isLowSurrogate(message.charAt(tail)) ? tail + 1 : tail);
     }
 
     /**

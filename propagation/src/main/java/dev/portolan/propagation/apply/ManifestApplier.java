@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -60,11 +61,16 @@ public record ManifestApplier(
             String rules = apply.body().text("metadata", "annotations", ManagedMetadata.OVERRIDES);
             return new ApplyStateMachine.Failed(
                     ManagedMetadata.contentDigest(apply.body()),
-                    e.getMessage() + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"),
+                    messageOf(e) + (rules.isEmpty() ? "" : " (with the overrides " + rules + ")"),
                     e instanceof MemberException refusal
                             ? reasonOf(refusal)
                             : CopyProblem.Reason.WriteFailed);
         }
+    }
+
+    /** An error about the member's copy may quote it, and is kept until a write succeeds. */
+    private static String messageOf(RuntimeException failure) {
+        return MessageText.abbreviateMiddle(String.valueOf(failure.getMessage()));
     }
 
     private static CopyProblem.Reason reasonOf(MemberException refusal) {
@@ -128,7 +134,7 @@ public record ManifestApplier(
             sendDelete(delete, context);
             return new ApplyStateMachine.Deleted(delete.cause());
         } catch (RuntimeException e) {
-            return new ApplyStateMachine.Failed("", String.valueOf(e.getMessage()));
+            return new ApplyStateMachine.Failed("", messageOf(e));
         }
     }
 
