@@ -158,6 +158,30 @@ class DisruptionBudgetTest {
     }
 
     @Test
+    void theStatusFollowsThePodsWhileAMemberRefusesAnEdit() {
+        deploy("Divide", 2, "'minAvailable': 2");
+        federation.refusing.add(LON);
+        update(
+                BUDGET,
+                template()
+                        .edit(root -> {
+                            root.withObject("/metadata").put("generation", 1);
+                            root.withObject("/spec").put("minAvailable", 3);
+                        }));
+
+        healthy.put(AMS, 1);
+        settle();
+
+        assertThat(template().at("status", "currentHealthy").asInt()).isEqualTo(5);
+        assertThat(template().at("status", "observedGeneration").asInt()).isZero();
+
+        federation.refusing.clear();
+        federation.advance(Duration.ofMinutes(1));
+        settle();
+        assertThat(template().at("status", "observedGeneration").asInt()).isOne();
+    }
+
+    @Test
     void copiesGetTheWholeBudgetBackWhenItSelectsNoTemplate() {
         deploy("Divide", 1, "'minAvailable': '50%'");
         store.write(

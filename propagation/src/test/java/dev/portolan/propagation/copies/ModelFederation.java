@@ -15,6 +15,7 @@ import dev.portolan.controller.Controller;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.controller.VirtualTimeDriver;
+import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.model.cluster.ClusterName;
@@ -91,6 +92,9 @@ final class ModelFederation implements CopyWriter {
 
     /** The members whose changes {@link #advance} does not observe. */
     final Set<ClusterName> stalledWatches = new HashSet<>();
+
+    /** The members that refuse every apply. */
+    final Set<ClusterName> refusing = new HashSet<>();
 
     private final Map<ClusterName, ModelMember> members;
     private final VirtualTimeDriver driver;
@@ -261,6 +265,10 @@ final class ModelFederation implements CopyWriter {
 
     @Override
     public ApplyStateMachine.Result apply(CopyPlan.Apply apply, ApplyContext context) {
+        if (refusing.contains(context.member())) {
+            return new ApplyStateMachine.Failed(
+                    ManagedMetadata.contentDigest(apply.body()), "refused");
+        }
         ModelMember member = members.get(context.member());
         if (!watchesLag) {
             assertThat(ApplyPlan.ofOracle(context).applies())
