@@ -67,8 +67,7 @@ class ApiControllersIT {
 
     @Test
     void aNamespaceGoesOnceAControllerHasRemovedItsLastFinalizer() {
-        String shop = "/api/v1/namespaces/shop";
-        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        String shop = createShop();
         api.expect(
                 201,
                 "root",
@@ -93,8 +92,7 @@ class ApiControllersIT {
 
     @Test
     void aTerminatingNamespaceDeletesItsPodsFirstAndSaysWhatHoldsIt() {
-        String shop = "/api/v1/namespaces/shop";
-        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        String shop = createShop();
         api.expect(
                 200,
                 "root",
@@ -103,14 +101,7 @@ class ApiControllersIT {
                 "{'spec': {'finalizers': ['kubernetes', 'example.com/hold']}}");
         api.expect(200, "root", "PUT", shop, "{'spec': {'finalizers': []}}");
         api.expect(201, "root", "POST", shop + "/configmaps", "{'metadata': {'name': 'a'}}");
-        api.expect(
-                201,
-                "root",
-                "POST",
-                shop + "/pods",
-                "{'metadata': {'name': 'a', "
-                        + HELD
-                        + "}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}");
+        createHeldPod(shop);
 
         assertThat(api.delete(shop, "").json().at("status", "conditions").toString())
                 .contains("SomeFinalizersRemain", "example.com/hold in 1 resource");
@@ -133,6 +124,29 @@ class ApiControllersIT {
         until(() -> assertThat(api.get(shop).json().toJson()).contains("ContentRemoved"));
         api.expect(200, "root", "PUT", shop + "/finalize", "{'spec': {'finalizers': []}}");
         until(() -> assertThat(api.get(shop).code()).isEqualTo(404));
+    }
+
+    @Test
+    void anOverridePolicyOutlastsThePodsOfATerminatingNamespace() {
+        String shop = createShop();
+        String policies = "/apis/portolan.dev/v1alpha1/namespaces/shop/overridepolicies";
+        api.expect(
+                201,
+                "root",
+                "POST",
+                policies,
+                """
+                {'metadata': {'name': 'a'},
+                 'spec': {'resourceSelectors': [{'apiVersion': 'v1', 'kind': 'ConfigMap'}],
+                          'overrides': [{'name': 'a', 'jsonPatch': [{'op': 'add', 'path': '/data', 'value': {'a': 'b'}}]}]}}
+                """);
+        createHeldPod(shop);
+
+        api.delete(shop, "");
+
+        assertThat(api.get(policies + "/a").code()).isEqualTo(200);
+        api.mergePatch(shop + "/pods/a", "{\"metadata\": {\"finalizers\": null}}");
+        until(() -> assertThat(api.get(policies + "/a").code()).isEqualTo(404));
     }
 
     @Test
@@ -383,6 +397,23 @@ class ApiControllersIT {
     }
 
     /** Creates a ConfigMap, and returns a blocking owner reference to it. */
+    /** Creates the namespace shop, and returns its path. */
+    private String createShop() {
+        api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
+        return "/api/v1/namespaces/shop";
+    }
+
+    private void createHeldPod(String namespace) {
+        api.expect(
+                201,
+                "root",
+                "POST",
+                namespace + "/pods",
+                "{'metadata': {'name': 'a', "
+                        + HELD
+                        + "}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}");
+    }
+
     private String create(String name, String metadata) {
         InProcessApiClient.Response created =
                 api.post(
