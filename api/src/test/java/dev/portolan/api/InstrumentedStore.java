@@ -30,6 +30,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     private final Runnable closer;
     private volatile Consumer<List<Write>> beforeWrite = _ -> {};
     private volatile Runnable beforeLinearizableRead = () -> {};
+    private final AtomicInteger lists = new AtomicInteger();
     private final AtomicInteger pastLists = new AtomicInteger();
     private final AtomicInteger openWatches = new AtomicInteger();
     private volatile StoreException.@Nullable Reason injectedFailure;
@@ -59,6 +60,11 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     /** Returns the number of open watches, without the server's own watch of definitions. */
     public int openWatches() {
         return openWatches.get();
+    }
+
+    /** Returns the number of calls of {@link #list}. */
+    public int lists() {
+        return lists.get();
     }
 
     /** Returns the number of calls of {@link #listAt}. */
@@ -119,6 +125,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     @Override
     public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
         throwIfFailing(level);
+        lists.incrementAndGet();
         return delegate.list(type, namespace, level);
     }
 

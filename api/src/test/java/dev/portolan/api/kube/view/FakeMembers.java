@@ -125,6 +125,19 @@ final class FakeMembers implements MemberObjectSource {
                         new MemberObject(pod.member(), pod.content().edit(change), pod.template()));
     }
 
+    /** Stores a CronJob's Job in the namespace default, before any watch has started. */
+    void putRun(String member, String name) {
+        Document content =
+                Document.parse(
+                        """
+                        {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"namespace": "default", "name": "%s", "uid": "1"}}
+                        """
+                                .formatted(name));
+        var template = new WorkloadRef("batch/v1", "CronJob", content.namespace(), "tick");
+        var run = new MemberObject(new ClusterName(member), content, Optional.of(template));
+        objects.put(member + keyOf(run), run);
+    }
+
     void putCopy(String member, ResourceKey key, Document content) {
         var template =
                 new WorkloadRef(content.apiVersion(), content.kind(), key.namespace(), key.name());
@@ -143,8 +156,12 @@ final class FakeMembers implements MemberObjectSource {
         return watches.size();
     }
 
-    private static ResourceKey keyOf(MemberObject pod) {
-        return new ResourceKey(ResourceType.PODS, pod.content().namespace(), pod.content().name());
+    private static ResourceKey keyOf(MemberObject object) {
+        Document content = object.content();
+        return new ResourceKey(
+                content.kind().equals("Job") ? ResourceType.JOBS : ResourceType.PODS,
+                content.namespace(),
+                content.name());
     }
 
     /** Ignores the namespace, as a hostile member could. */
@@ -161,7 +178,7 @@ final class FakeMembers implements MemberObjectSource {
         synchronized (this) {
             objects.values().stream()
                     .filter(object ->
-                            object.member().equals(member) && type.equals(ResourceType.PODS))
+                            object.member().equals(member) && type.equals(keyOf(object).type()))
                     .forEach(listener::onObject);
             listener.onListed();
             watches.add(watch);
@@ -205,8 +222,7 @@ final class FakeMembers implements MemberObjectSource {
     @Override
     public Optional<MemberObject> get(ClusterName member, ResourceKey key) {
         return Optional.ofNullable(
-                (key.type().equals(ResourceType.PODS) ? objects : copies)
-                        .get(member.value() + key));
+                objects.getOrDefault(member.value() + key, copies.get(member.value() + key)));
     }
 
     @Override

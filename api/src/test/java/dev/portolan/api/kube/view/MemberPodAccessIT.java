@@ -91,6 +91,17 @@ class MemberPodAccessIT {
     }
 
     @Test
+    void aMembersJobIsDeletedOnlyWithItsPods() {
+        view.allowPlace("memberclusters", "alpha");
+        members.putRun("alpha", "tick-1");
+        String delete = "/apis/batch/v1/namespaces/default/jobs/tick-1.alpha?propagationPolicy=";
+
+        assertThat(status(ANN, "DELETE", delete + "Orphan")).isEqualTo(400);
+        assertThat(members.deleted).isEmpty();
+        assertThat(status(ANN, "DELETE", delete + "Background")).isEqualTo(200);
+    }
+
+    @Test
     void aUserChangesOnlyTheLabelsAndAnnotationsOfAPod() {
         view.allowPlace("memberclusters", "alpha");
         for (String refused :

@@ -2,12 +2,17 @@ package dev.portolan.api.kube.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.api.InstrumentedStore;
+import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.view.MemberObject;
+import dev.portolan.model.workload.WorkloadRef;
 
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +58,39 @@ class ViewCacheTest {
                 .extracting(entry -> entry.object().key().name())
                 .containsExactly("pod-0.alpha");
         assertThat(cache.snapshotAt(before).entries()).hasSize(2);
+    }
+
+    @Test
+    void thePodsOfADroppedRevisionTakeOneListOfReplicaSets() {
+        Document deployment =
+                Document.parse(
+                        """
+                        {"metadata": {"uid": "1", "annotations": {"deployment.kubernetes.io/revision": "2"}},
+                         "spec": {"revisionHistoryLimit": 0}}
+                        """);
+        Document pod =
+                Document.parse(
+                        """
+                        {"kind": "Pod", "metadata": {"ownerReferences": [{"kind": "ReplicaSet", "name": "web-old"}]}}
+                        """);
+        var web = new WorkloadRef("apps/v1", "Deployment", Namespace.of("shop"), "web");
+        try (var store = new InstrumentedStore()) {
+            store.write(
+                    Write.create(
+                            new ResourceKey(ResourceType.DEPLOYMENTS, web.namespace(), web.name()),
+                            deployment));
+            var presenter = new ViewPresenter(store, KindRegistry.federation());
+
+            for (int i = 0; i < 3; i++) {
+                assertThat(
+                                presenter
+                                        .present(new MemberObject(ALPHA, pod, Optional.of(web), 1))
+                                        .toJson())
+                        .contains("web-old.alpha");
+            }
+
+            assertThat(store.lists()).isOne();
+        }
     }
 
     private static List<ViewCache.Presented> largePods(String namespace, int count) {
