@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 
 /** Tests the races in which a divided workload could lose a pod or repeat a run. */
 final class DividedWorkloadTest {
+    private static final ClusterName AMS = new ClusterName("ams");
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
     private static final ResourceKey BACKUP = key(ResourceType.CRON_JOBS, "backup");
@@ -47,12 +48,13 @@ final class DividedWorkloadTest {
                     + " 'True'}]}";
 
     @AutoClose private final InMemoryStore store = new InMemoryStore();
+    private final ModelMember ams = new ModelMember(AMS);
     private final ModelMember fra = new ModelMember(FRA);
     private final ModelMember lon = new ModelMember(LON);
     private ModelFederation federation;
 
     DividedWorkloadTest() {
-        for (ClusterName member : List.of(FRA, LON)) {
+        for (ClusterName member : List.of(AMS, FRA, LON)) {
             put(
                     ResourceType.MEMBER_CLUSTERS,
                     "{'metadata': {'name': '%s'}, 'spec': {'endpoint': 'https://a'}}"
@@ -136,12 +138,53 @@ final class DividedWorkloadTest {
     @CsvSource({"r2, true, fra", "r1, true, ''", "r2, false, ''"})
     void aSurplusPodGoesOnlyIfNoOtherMemberMayLackOne(
             String revisionInLon, boolean isReadyInLon, String deleters) {
+        leaveASurplusPodInFra(revisionInLon, isReadyInLon);
+
+        assertThat(membersThatDeleteAPod()).isEqualTo(deleters);
+    }
+
+    @Test
+    void aForgedCopyKeepsNoSurplusPod() {
+        leaveASurplusPodInFra("r2", true);
+        ams.put(DB.type(), lon.find(DB).orElseThrow());
+        putStatus(ams, DB, "{'replicas': 1, 'updatedReplicas': 0}");
+
+        assertThat(membersThatDeleteAPod()).isEqualTo("fra");
+        assertThat(ams.keys()).contains(DB);
+    }
+
+    @Test
+    void thePodsOfAForgedCopyHaveNoAddresses() {
+        placeDb();
+        ams.put(DB.type(), lon.find(DB).orElseThrow());
+        for (ModelMember member : List.of(ams, lon)) {
+            putPod(
+                    member,
+                    "db-1",
+                    "apps/v1",
+                    "StatefulSet",
+                    "db",
+                    "r2",
+                    "'status': {'podIPs': [{'ip': '10.0.0.1'}]}");
+        }
+
+        federation.advance(Duration.ZERO);
+
+        assertThat(federation.leader.views().view(LON).pods()).containsOnlyKeys(DB);
+        assertThat(federation.leader.views().view(AMS).pods()).isEmpty();
+    }
+
+    private void placeDb() {
         put(
                 DB.type(),
                 "{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'namespace': 'shop',"
                     + " 'name': 'db', 'uid': 'a'}, 'spec': {'replicas': 2, 'podManagementPolicy':"
                     + " 'OrderedReady'}}");
         place("apps/v1", "StatefulSet", "db", FRA, LON);
+    }
+
+    private void leaveASurplusPodInFra(String revisionInLon, boolean isReadyInLon) {
+        placeDb();
         putPod(fra, "db-0", "apps/v1", "StatefulSet", "db", "r2", UNSCHEDULABLE);
         putPod(fra, "db-1", "apps/v1", "StatefulSet", "db", "r2", READY);
         putPod(
@@ -160,6 +203,9 @@ final class DividedWorkloadTest {
                 lon,
                 DB,
                 status.formatted(1, revisionInLon.equals("r2") ? 1 : 0, isReadyInLon ? 1 : 0));
+    }
+
+    private String membersThatDeleteAPod() {
         List<String> called = new ArrayList<>();
         var remover =
                 new BlockingPodRemover(
@@ -175,8 +221,7 @@ final class DividedWorkloadTest {
             federation.advance(Duration.ofSeconds(10));
             var _ = remover.reconcile(new CopyKey(FRA, DB));
         }
-
-        assertThat(String.join(",", called)).isEqualTo(deleters);
+        return String.join(",", called);
     }
 
     /** Ends before the leader has seen the suspension, after which it would delete the copy. */
@@ -226,7 +271,7 @@ final class DividedWorkloadTest {
     }
 
     private void elect(Instant now, ClusterName... slow) {
-        federation = new ModelFederation(store, Map.of(FRA, fra, LON, lon), now);
+        federation = new ModelFederation(store, Map.of(AMS, ams, FRA, fra, LON, lon), now);
         federation.watchesLag = true;
         federation.stalledWatches.addAll(List.of(slow));
         federation.advance(Duration.ZERO);

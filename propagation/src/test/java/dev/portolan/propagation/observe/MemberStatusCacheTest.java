@@ -1,5 +1,8 @@
 package dev.portolan.propagation.observe;
 
+import static dev.portolan.members.MemberTestManifests.deployment;
+import static dev.portolan.members.MemberTestManifests.json;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.connect.MemberConnectionRegistry;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +69,22 @@ class MemberStatusCacheTest {
 
         statusCache.remove(FRA);
         assertThat(statusCache.holdersOf(WEB)).isEmpty();
+    }
+
+    @Test
+    void anAutoscalerSeesNeitherAForgedCopyNorItsPods() {
+        MemberView given = TestMemberViews.withObject(FRA, WEB, deployment("web", 1));
+        var pods =
+                Map.of(
+                        WEB,
+                        List.of(
+                                TestCaches.group(
+                                        json("{'metadata': {'namespace': 'shop', 'name': 'a'}}"))));
+        var forged = new CachedWorkloads(given.withWorkloads(Map.of()), pods, /* reader= */ null);
+
+        assertThat(new CachedWorkloads(given, pods, /* reader= */ null).hasCopy(WEB)).isTrue();
+        assertThat(forged.hasCopy(WEB)).isFalse();
+        assertThat(forged.readPods(WEB)).isCompletedWithValue(List.of());
     }
 
     @Test
