@@ -60,13 +60,12 @@ final class RunningVersion {
         this.snapshot = snapshot;
         this.store = store;
         this.inspector = inspector;
+        ResourceKey key = workload.template().key();
         hosts =
                 views.values().stream()
-                        .filter(view ->
-                                view.managedObjects().containsKey(workload.template().key()))
-                        .filter(view ->
-                                snapshot.intents()
-                                        .mayHaveRunIn(workload.template().key(), view.member()))
+                        .filter(view -> view.managedObjects().containsKey(key))
+                        .filter(view -> !view.showsUnaccountedCopy(key))
+                        .filter(view -> snapshot.intents().mayHaveRunIn(key, view.member()))
                         .toList();
     }
 

@@ -32,12 +32,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 
@@ -402,6 +404,30 @@ class RolloutReconcilerTest {
         }
         assertThat(federation.status("web").members().map(MemberProgress::state))
                 .containsOnly(MemberProgress.State.Healthy);
+    }
+
+    /** A copy that came before its template has a report until its member is observed again. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void aForgedCopySendsNoFirstVersionThroughTheWaves(boolean isExcluded, boolean hasReport) {
+        var liar = new ClusterName("c");
+        federation.put(
+                ResourceType.MEMBER_CLUSTERS,
+                "{'metadata': {'name': 'c'}, 'spec': {'endpoint': 'https://a'}}");
+        if (isExcluded) {
+            federation.edit(
+                    ResourceType.PLACEMENT_POLICIES,
+                    "all",
+                    root -> root.withArray("/spec/clusterAffinity/exclude").add("c"));
+        }
+        var api = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "api");
+        var view = TestMemberViews.withObject(liar, api, federation.get(api.type(), "web"));
+        federation.views.put(liar, hasReport ? view : view.withWorkloads(Map.of()));
+
+        deploy("api");
+
+        assertThat(federation.images("api")).containsOnly("app:1");
+        assertThat(federation.status("api").stableVersion()).isOne();
     }
 
     @Test

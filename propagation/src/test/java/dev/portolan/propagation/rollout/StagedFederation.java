@@ -56,7 +56,8 @@ final class StagedFederation implements AutoCloseable {
     final List<String> eventReasons = new ArrayList<>();
 
     final InMemoryStore store = new InMemoryStore();
-    private final Map<ClusterName, MemberView> views = new HashMap<>();
+    final Map<ClusterName, MemberView> views = new HashMap<>();
+
     private final FederationIndex index = new FederationIndex();
     private Instant now = RolloutScenario.START;
     private RolloutReconciler reconciler = newLeader();
