@@ -99,14 +99,7 @@ class JobsIT {
 
     @Test
     void aCronJobRunsInOneMemberAndShowsItsLastSuccess() {
-        control.run(
-                "create",
-                "cronjob",
-                "tick",
-                "--image=busybox:1",
-                "--schedule=* * * * *",
-                "--",
-                "true");
+        namespace.createCronJob("tick", "true");
         control.run(
                 "wait",
                 "cronjob/tick",

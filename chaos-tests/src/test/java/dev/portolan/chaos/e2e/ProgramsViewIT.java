@@ -150,15 +150,7 @@ class ProgramsViewIT {
 
     @Test
     void aCronJobShowsItsRunsWithTheirLogs() {
-        control.run(
-                "create",
-                "cronjob",
-                "tick",
-                "--image=busybox:1",
-                "--schedule=* * * * *",
-                "--",
-                "echo",
-                "ticked");
+        namespace.createCronJob("tick", "echo ticked");
         eventually(() ->
                 assertThat(items("jobs"))
                         .extracting(job -> job.labels().get("portolan.dev/cluster"))

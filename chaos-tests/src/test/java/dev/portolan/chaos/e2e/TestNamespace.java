@@ -82,6 +82,21 @@ record TestNamespace(LabFederation federation, String name) {
                 .formatted(policy, selectors, rules);
     }
 
+    /** Creates a CronJob that runs a shell command every minute. */
+    void createCronJob(String cronJob, String command) {
+        control()
+                .run(
+                        "create",
+                        "cronjob",
+                        cronJob,
+                        "--image=busybox:1",
+                        "--schedule=* * * * *",
+                        "--",
+                        "sh",
+                        "-c",
+                        command);
+    }
+
     /** Returns the messages of the federation's events about an object. */
     List<String> events(String object, String reason) {
         return control().get("events").items("items").stream()

@@ -68,11 +68,29 @@ final class LyingMemberTest {
                 .containsExactlyElementsOf(play(seed, false, directory.resolve("honest")));
     }
 
-    private static List<String> play(long seed, boolean lies, Path directory) {
+    private static VirtualFederation withCordonedLiar(long seed, Path directory) {
         var federation = new VirtualFederation(seed, directory);
+        federation.play(new Act.Join(LIAR, "aws", List.of(4)), Act.cordon(LIAR));
+        return federation;
+    }
+
+    private static VirtualMember startLying(VirtualFederation federation) {
+        VirtualMember liar = federation.member(LIAR);
+        liar.lies = true;
+        liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
+        return liar;
+    }
+
+    private static void excludeLiar(VirtualFederation federation, String application) {
+        ResourceKey policy = Manifests.policy(application);
         federation.play(
-                new Act.Join(LIAR, "aws", List.of(4)),
-                Act.cordon(LIAR),
+                new Act.Edit(policy, "/spec/clusterAffinity", "{\"exclude\": [\"" + LIAR + "\"]}"),
+                new Act.Edit(policy, "/spec/volumeAffinity", "\"None\""));
+    }
+
+    private static List<String> play(long seed, boolean lies, Path directory) {
+        VirtualFederation federation = withCordonedLiar(seed, directory);
+        federation.play(
                 new Act.Wait(20),
                 new Act.Apply("orders"),
                 new Act.Apply("web"),
@@ -234,14 +252,9 @@ final class LyingMemberTest {
 
     @Test
     void aForgedCopyDelaysNoStartAndCompletesNoJob(@TempDir Path directory) {
-        var federation = new VirtualFederation(1, directory);
-        federation.play(
-                new Act.Join(LIAR, "aws", List.of(4)),
-                Act.cordon(LIAR),
-                new Act.Apply("web"),
-                new Act.Wait(30));
-        VirtualMember liar = federation.member(LIAR);
-        liar.lies = true;
+        VirtualFederation federation = withCordonedLiar(1, directory);
+        federation.play(new Act.Apply("web"), new Act.Wait(30));
+        VirtualMember liar = startLying(federation);
         JsonNode stolen =
                 federation
                         .member("alpha")
@@ -249,7 +262,6 @@ final class LyingMemberTest {
                         .orElseThrow()
                         .content()
                         .at("metadata");
-        liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
         for (Document template :
                 Stream.of("files", "queue", "report")
                         .flatMap(name -> Manifests.of(name).stream())
@@ -271,17 +283,9 @@ final class LyingMemberTest {
                     });
         }
 
-        federation.play(
-                new Act.Wait(10),
-                new Act.Apply("files"),
-                new Act.Apply("queue"),
-                new Act.Edit(
-                        Manifests.policy("queue"),
-                        "/spec/clusterAffinity",
-                        "{\"exclude\": [\"" + LIAR + "\"]}"),
-                new Act.Edit(Manifests.policy("queue"), "/spec/volumeAffinity", "\"None\""),
-                new Act.Apply("report"),
-                new Act.Wait(20));
+        federation.play(new Act.Wait(10), new Act.Apply("files"), new Act.Apply("queue"));
+        excludeLiar(federation, "queue");
+        federation.play(new Act.Apply("report"), new Act.Wait(20));
 
         for (String application : List.of("files", "queue", "report")) {
             assertThat(Manifests.MEMBERS)
@@ -298,17 +302,10 @@ final class LyingMemberTest {
     @ValueSource(strings = {"pod", "orphan", "old term"})
     void aMemberThatNoPolicySelectsHoldsUpNoMoveAndLearnsNoTemplate(
             String lie, @TempDir Path directory) {
-        var federation = new VirtualFederation(1, directory);
-        federation.play(
-                new Act.Join(LIAR, "aws", List.of(4)),
-                Act.cordon(LIAR),
-                new Act.Apply("files"),
-                new Act.Edit(
-                        Manifests.policy("files"),
-                        "/spec/clusterAffinity",
-                        "{\"exclude\": [\"" + LIAR + "\"]}"),
-                new Act.Edit(Manifests.policy("files"), "/spec/volumeAffinity", "\"None\""),
-                new Act.Wait(30));
+        VirtualFederation federation = withCordonedLiar(1, directory);
+        federation.play(new Act.Apply("files"));
+        excludeLiar(federation, "files");
+        federation.play(new Act.Wait(30));
         ResourceKey files = Manifests.workload("files");
         String first =
                 Manifests.MEMBERS.stream()
@@ -317,9 +314,7 @@ final class LyingMemberTest {
                         .orElseThrow();
         Document copy = federation.member(first).get(files).orElseThrow().content();
         federation.play(new Act.ChangeLeader(3), new Act.Wait(30));
-        VirtualMember liar = federation.member(LIAR);
-        liar.lies = true;
-        liar.put(ResourceKey.of(ResourceType.NAMESPACES, Manifests.APPS.name()), _ -> {});
+        VirtualMember liar = startLying(federation);
         forge(liar, lie, copy, federation.member(first));
 
         federation.play(new Act.Wait(20), Act.drain(first), new Act.Wait(120));
