@@ -137,6 +137,7 @@ final class SimulatedKubelet implements SimulatedController {
         return PodFields.claimsByVolume(pod).values().stream()
                 .allMatch(claim ->
                         snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, claim)
+                                .filter(found -> !ControllerWrites.isTerminating(found))
                                 .map(found -> found.content().text("status", "phase"))
                                 .orElse("")
                                 .equals("Bound"));

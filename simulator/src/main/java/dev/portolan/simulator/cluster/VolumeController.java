@@ -16,15 +16,17 @@ import java.util.Optional;
 
 /**
  * The simulated dynamic provisioner: creates a directory and a PersistentVolume for each claim, and
- * binds them. When the claim is deleted, both are deleted too, unless the reclaim policy is {@code
- * Retain} or a VolumeGroup lists the claim. Publishes each class's free capacity as a
- * CSIStorageCapacity.
+ * binds them. A deleted claim stays while a pod runs with it. Then both are deleted too, unless the
+ * reclaim policy is {@code Retain} or a VolumeGroup lists the claim. Publishes each class's free
+ * capacity as a CSIStorageCapacity.
  */
 final class VolumeController implements SimulatedController {
     static final ResourceType CAPACITIES =
             new ResourceType("storage.k8s.io", "csistoragecapacities");
     private static final String DEFAULT_CLASS_ANNOTATION =
             "storageclass.kubernetes.io/is-default-class";
+
+    private static final String PROTECTION = "kubernetes.io/pvc-protection";
 
     private final Map<String, StorageClassSpec> classes = new HashMap<>();
     private final VolumePaths paths;
@@ -41,6 +43,8 @@ final class VolumeController implements SimulatedController {
             if (!claim.content().text("status", "phase").equals("Bound")
                     && !ControllerWrites.isTerminating(claim)) {
                 provision(claim, freeByClass, pass);
+            } else if (ControllerWrites.isTerminating(claim) && !isInUse(claim, pass.snapshot())) {
+                ObjectFinalizers.remove(claim, PROTECTION, pass);
             }
         }
         for (StoredObject volume : pass.snapshot().list(ResourceType.VOLUMES)) {
@@ -52,6 +56,13 @@ final class VolumeController implements SimulatedController {
                         .ifPresent(capacity ->
                                 pass.update(
                                         capacity, root -> root.put("capacity", bytes.toString()))));
+    }
+
+    private static boolean isInUse(StoredObject claim, ControllerSnapshot snapshot) {
+        return snapshot.listInNamespace(ResourceType.PODS, claim.key().namespace()).stream()
+                .anyMatch(pod ->
+                        PodFields.isRunning(pod)
+                                && PodFields.claimsByVolume(pod).containsValue(claim.key().name()));
     }
 
     private Map<String, Bytes> freeCapacity(ControllerSnapshot snapshot) {
@@ -163,6 +174,7 @@ final class VolumeController implements SimulatedController {
     }
 
     private static void bind(ObjectNode root, String volume, String className) {
+        ObjectFinalizers.add(root, PROTECTION);
         ObjectNode spec = root.withObject("/spec");
         spec.put("volumeName", volume).put("storageClassName", className);
         ObjectNode status = root.withObject("/status").put("phase", "Bound");
