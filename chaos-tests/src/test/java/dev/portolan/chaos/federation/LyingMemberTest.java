@@ -369,7 +369,7 @@ federation.play(new Act.Apply("web"), new Act.Wait(10));
 var service = new ResourceKey(ResourceType.SERVICES, Manifests.APPS, "web");
 
 for (Object hostname : List.of("lb.example.org", 7, "x".repeat(200_000))) {
-federation.member("alpha").put(service, root -> root.withObject("/status/loadBalancer").putArray("ingress").add(Json.tree(Map.of("hostname", hostname))));
+federation.member("alpha").put(service, root -> { root.withObject("/spec").put("type", "LoadBalancer"); root.withObject("/status/loadBalancer").putArray("ingress").add(Json.tree(Map.of("hostname", hostname))); });
 federation.play(new Act.Wait(5));
 
 assertThat(federation.operator.get(service).orElseThrow().at("status").findValuesAsText("hostname")).containsExactly("lb.example.org");
