@@ -81,7 +81,7 @@ class KubernetesApiTest {
     }
 
     @Test
-    void onlySpecChangesIncrementTheGeneration() {
+    void theSpecIncrementsTheGenerationButLabelsAndStatusDoNot() {
         api.post(DEPLOYMENTS, deployment(2));
         assertThat(
                         api.mergePatch(
@@ -95,6 +95,21 @@ class KubernetesApiTest {
                 .isEqualTo("2");
         assertThat(
                         api.mergePatch(DEPLOYMENTS + "/web/status", "{\"status\":{\"replicas\":3}}")
+                                .text("metadata", "generation"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void aDeploymentsAnnotationsIncrementTheGenerationUnlessAControllerWritesThem() {
+        api.post(DEPLOYMENTS, deployment(2));
+        String patch = "{\"metadata\":{\"annotations\":{\"%s\":\"7\"}}}";
+
+        api.mergePatch(DEPLOYMENTS + "/web/status", patch.formatted("a"));
+        api.mergePatch(DEPLOYMENTS + "/web", patch.formatted("deployment.kubernetes.io/revision"));
+        api.mergePatch(DEPLOYMENTS + "/web", patch.formatted("b"));
+
+        assertThat(
+                        api.mergePatch(DEPLOYMENTS + "/web", patch.formatted("b"))
                                 .text("metadata", "generation"))
                 .isEqualTo("2");
     }

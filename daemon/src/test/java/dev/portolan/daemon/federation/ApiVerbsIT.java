@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Tests that the objects which the control cluster makes for itself work, and stay there. */
 @Timeout(200)
@@ -69,6 +70,38 @@ class ApiVerbsIT {
         federation.run("delete", "deployment/web", "--cascade=foreground");
         assertThat(history()).isEmpty();
         federation.run("wait", "--for=delete", "placement/web-deployment");
+    }
+
+    @Test
+    void theGenerationOfAnAnnotationIsObservedAndRestartsNothing() throws Exception {
+        federation.run("create", "namespace", "notes");
+        federation.apply(
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: PlacementPolicy
+                metadata: {name: all, namespace: notes}
+                spec: {resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]}
+                """);
+        federation.run("create", "deployment", "-n=notes", "web", "--image=web:1");
+        federation.run("rollout", "status", "-n=notes", "deployment/web");
+        String pods = federation.run("get", "pods", "-n=notes", "-o=name");
+
+        // The members get only the first of these annotations.
+        for (String name : List.of("note", "kubectl.kubernetes.io/last-applied-configuration")) {
+            federation.run("annotate", "-n=notes", "deployment/web", name + "={}");
+            federation.run("rollout", "status", "-n=notes", "deployment/web");
+        }
+
+        assertThat(
+                        federation.run(
+                                "get",
+                                "-n=notes",
+                                "deployment/web",
+                                "-o=jsonpath={.metadata.generation} {.status.observedGeneration}"))
+                .isEqualTo("3 3");
+        assertThat(federation.run("get", "pods", "-n=notes", "-o=name"))
+                .isNotEmpty()
+                .isEqualTo(pods);
     }
 
     @Test

@@ -14,6 +14,8 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.NewerField;
+import dev.portolan.model.workload.RolloutHistory;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -179,8 +181,10 @@ final class MetadataRules {
         boolean statusIsSpec = kind.applied().isPresent() && !kind.hasStatus();
         // Writing out a default, or leaving it out again, changes nothing that runs.
         boolean changed =
-                specChanged(old.node(), result)
-                        && specChanged(
+                !request.isStatus()
+                        && raisesGeneration(kind, old.node(), result)
+                        && raisesGeneration(
+                                kind,
                                 KindDefaults.served(kind, old).node(),
                                 KindDefaults.served(
                                                 kind,
@@ -246,12 +250,20 @@ final class MetadataRules {
         }
     }
 
-    private static boolean specChanged(JsonNode old, JsonNode next) {
-        return !withoutMetadataAndStatus(old).equals(withoutMetadataAndStatus(next));
+    private static boolean raisesGeneration(ServedKind kind, JsonNode old, JsonNode next) {
+        return !countedFields(kind.type(), old).equals(countedFields(kind.type(), next));
     }
 
-    private static ObjectNode withoutMetadataAndStatus(JsonNode object) {
-        ObjectNode shallow = ResponseJson.newObject().setAll((ObjectNode) object);
-        return shallow.remove(NON_SPEC_FIELDS);
+    /** Returns the fields whose changes the generation counts. */
+    private static ObjectNode countedFields(ResourceType type, JsonNode object) {
+        ObjectNode fields = ResponseJson.newObject().setAll((ObjectNode) object);
+        fields.remove(NON_SPEC_FIELDS);
+        if (type.equals(ResourceType.DEPLOYMENTS)) {
+            ObjectNode annotations = fields.putObject("metadata");
+            object.at("/metadata/annotations").forEachEntry(annotations::set);
+            // The server sets these again if an update omits them.
+            annotations.remove(List.of(RolloutHistory.DEPLOYMENT_REVISION, NewerField.ANNOTATION));
+        }
+        return type.equals(ResourceType.PRIORITY_CLASSES) ? fields.removeAll() : fields;
     }
 }
