@@ -75,12 +75,10 @@ final class ApplyHandler {
         AdmissionPipeline.Decoded decoded =
                 AdmissionPipeline.decode(request.requestedKind(), body, lenient);
         if (!decoded.unknownFields().isEmpty()) {
-            throw ApiErrors.badRequest(
+            throw ApiErrors.untypedPatch(
                     decoded.unknownFields().stream()
                             .map(path -> "." + path + ": field not declared in schema")
-                            .collect(
-                                    Collectors.joining(
-                                            ", ", "failed to create typed patch object: ", "")));
+                            .collect(Collectors.joining(", ")));
         }
         ObjectNode config = decoded.object();
         retainWritableFields(request, config);
@@ -221,8 +219,7 @@ final class ApplyHandler {
                                     ? conflicts.namingVersion(
                                             request.kind().apiVersion(), "autoscaling/v1")
                                     : conflicts);
-            case ApplyResult.Invalid(String message) ->
-                    throw request.invalid(request.name(), StatusCause.invalid("patch", message));
+            case ApplyResult.Invalid(String message) -> throw ApiErrors.untypedPatch(message);
         };
     }
 
