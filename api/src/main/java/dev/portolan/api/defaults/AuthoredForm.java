@@ -53,12 +53,17 @@ public final class AuthoredForm {
         ComputedDefaults.setAbsent(edited.path("metadata"), "uid", stored.at("metadata", "uid"));
         boolean isService = kind.type().equals(ResourceType.SERVICES);
         if (isService) {
-            ServiceUpdate.carryOver(served.path("spec"), edited.path("spec"));
+            ServiceUpdate.carryOver(served.path("spec"), edited.withObjectProperty("spec"));
         }
         var versions = new Versions(edited, served, stored.node(), explicit);
         ObjectNode authored = authoredFields(kind.schema(), versions).deepCopy();
         if (isService) {
             ServiceUpdate.removeAllocatedAddress(stored.uid(), authored.path("spec"));
+        }
+        if (kind.type().equals(ResourceType.JOBS) && !edited.path("spec").has("completions")) {
+            // Without it, the completions would get a default.
+            ComputedDefaults.setAbsent(
+                    authored.path("spec"), "parallelism", edited.at("/spec/parallelism"));
         }
         KindDefaults.addTo(kind, edited);
         ObjectNode servedAgain = authored.deepCopy();

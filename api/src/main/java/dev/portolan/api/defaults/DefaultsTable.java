@@ -74,7 +74,9 @@ final class DefaultsTable {
                 .removeIf(field ->
                         field.getValue().isObject()
                                 ? OPTIONAL_OBJECTS.contains(field.getKey())
-                                : !"".equals(field.getValue().textValue()));
+                                : field.getValue().isBoolean()
+                                        || !(field.getValue().isNull()
+                                                || isZero(field.getValue())));
         object.forEach(child -> {
             if (child instanceof ObjectNode nested) {
                 retainFixedObjects(nested);
@@ -95,6 +97,7 @@ final class DefaultsTable {
                     .forEach((name, field) -> {
                         fields.put(name, field(definition, name, field.schema()));
                         if (object.required().contains(name)
+                                && !KEEP_EMPTY.contains(name)
                                 && field.schema().resolved() instanceof Scalar scalar) {
                             zeroValue(scalar).ifPresent(zero -> zeroValues.set(name, zero));
                         }

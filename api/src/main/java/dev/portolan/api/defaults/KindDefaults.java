@@ -1,11 +1,14 @@
 package dev.portolan.api.defaults;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
+
+import java.util.Map;
 
 /**
  * The conversion of a stored object of a built-in kind to its served form: with defaults, canonical
@@ -34,7 +37,24 @@ public final class KindDefaults {
      * manager that creates the object owns these fields.
      */
     public static Document withoutGeneratedValues(ServedKind kind, Document stored) {
-        return appliesTo(kind) ? stored.edit(DefaultsTable.of(kind)::applyTo) : stored;
+        return appliesTo(kind)
+                ? stored.edit(root -> {
+                    DefaultsTable.of(kind).applyTo(root);
+                    restoreEmptyLists(root, stored.node());
+                })
+                : stored;
+    }
+
+    /** An empty list can have an owner, even where it is served as null. */
+    private static void restoreEmptyLists(JsonNode served, JsonNode stored) {
+        for (Map.Entry<String, JsonNode> field : served.properties()) {
+            JsonNode written = stored.path(field.getKey());
+            if (field.getValue().isNull() && written.isArray()) {
+                field.setValue(written.deepCopy());
+            } else {
+                restoreEmptyLists(field.getValue(), written);
+            }
+        }
     }
 
     /**

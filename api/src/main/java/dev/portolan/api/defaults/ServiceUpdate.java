@@ -30,15 +30,13 @@ final class ServiceUpdate {
      * Keeps the addresses that the update omits, and drops the unchanged fields that the new type
      * does not allow.
      */
-    static void carryOver(JsonNode old, JsonNode edited) {
-        if (!(edited instanceof ObjectNode spec)) {
-            return;
-        }
+    static void carryOver(JsonNode old, ObjectNode spec) {
         if (hasClusterIp(spec) && spec.path("clusterIP").asText().isEmpty()) {
             spec.remove("clusterIP");
             setAbsent(spec, "clusterIP", old.path("clusterIP"));
             setAbsent(spec, "clusterIPs", old.path("clusterIPs"));
         }
+        setAbsent(spec, "ipFamilyPolicy", old.path("ipFamilyPolicy"));
         DEPENDENT_FIELDS.forEach((field, isAllowed) -> {
             if (!isAllowed.test(spec) && spec.path(field).equals(old.path(field))) {
                 spec.remove(field);
@@ -84,6 +82,8 @@ final class ServiceUpdate {
     }
 
     private static boolean isExternal(JsonNode spec) {
-        return hasNodePorts(spec) || (hasClusterIp(spec) && !spec.path("externalIPs").isEmpty());
+        return hasNodePorts(spec)
+                || (spec.path("type").asText().matches("|ClusterIP")
+                        && !spec.path("externalIPs").isEmpty());
     }
 }

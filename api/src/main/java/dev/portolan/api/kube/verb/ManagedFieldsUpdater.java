@@ -1,6 +1,7 @@
 package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.KindDefaults;
@@ -11,15 +12,20 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** The maintenance of {@code metadata.managedFields} for writes other than server-side apply. */
 final class ManagedFieldsUpdater {
+    private static final Set<ResourceType> REWRITTEN_TYPES =
+            Set.of(ResourceType.SERVICES, ResourceType.VOLUME_CLAIMS);
+
     private ManagedFieldsUpdater() {}
 
     /**
@@ -45,6 +51,11 @@ final class ManagedFieldsUpdater {
                                 served,
                                 now)
                         .at("metadata", "managedFields");
+        return withFields(next, managedFields);
+    }
+
+    /** Returns an object with other managedFields, or with none for a missing node. */
+    static Document withFields(Document next, JsonNode managedFields) {
         return next.edit(root -> {
             if (managedFields.isMissingNode()) {
                 root.withObject("/metadata").remove("managedFields");
@@ -52,6 +63,25 @@ final class ManagedFieldsUpdater {
                 root.withObject("/metadata").set("managedFields", managedFields);
             }
         });
+    }
+
+    /**
+     * Returns the correction of the managedFields of a Service or a claim. Kubernetes records them
+     * before it restores, generates or drops fields of the submitted object.
+     */
+    static UnaryOperator<Document> asSubmitted(
+            ResourceRequest request, Document old, ObjectNode submitted, Instant now) {
+        ServedKind kind = request.kind();
+        if (!request.subresource().isEmpty() || !REWRITTEN_TYPES.contains(kind.type())) {
+            return UnaryOperator.identity();
+        }
+        Document recorded =
+                recordServed(
+                        request,
+                        Optional.of(KindDefaults.served(kind, old)),
+                        KindDefaults.withoutGeneratedValues(kind, Document.copyOf(submitted)),
+                        now);
+        return next -> withFields(next, recorded.at("metadata", "managedFields"));
     }
 
     private static Document recordServed(

@@ -19,6 +19,7 @@ import dev.portolan.model.resource.StoredObject;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The handler for {@code PUT}, and the read-modify-write loop that patches and scaling share with
@@ -100,6 +101,8 @@ final class UpdateHandler {
         Instant now = clock.instant();
         AdmissionPipeline.Decoded decoded =
                 AdmissionPipeline.decode(request.requestedKind(), desired, request.request());
+        UnaryOperator<Document> asSubmitted =
+                ManagedFieldsUpdater.asSubmitted(request, current.content(), decoded.object(), now);
         ObjectNode authored =
                 AuthoredForm.of(
                         request.kind(),
@@ -115,7 +118,7 @@ final class UpdateHandler {
         Document withManagedFields =
                 ManagedFieldsUpdater.recordUpdate(
                         request, Optional.of(current.content()), admitted.content(), now);
-        return persist(request, current, withManagedFields)
+        return persist(request, current, asSubmitted.apply(withManagedFields))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
