@@ -100,7 +100,7 @@ public sealed interface ApiResponse {
         static Header warning(String text) {
             String line =
                     FailureStatus.abbreviate(text, MAX_WARNING_LENGTH)
-                            .replaceAll("\\s+", " ")
+                            .replaceAll("[\\t\\r\\n]+", " ")
                             .replaceAll("[^ -~]", "?")
                             .replace("\\", "\\\\")
                             .replace("\"", "\\\"");

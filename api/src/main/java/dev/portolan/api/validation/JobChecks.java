@@ -14,15 +14,26 @@ import java.util.Set;
 final class JobChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "jobSelector", JobChecks::jobSelector,
-                    "jobUpdate", JobChecks::jobUpdate,
-                    "jobRestartPolicy", JobChecks::restartPolicy,
-                    "indexedJob", JobChecks::indexedJob,
-                    "failurePolicy", JobChecks::failurePolicy,
-                    "exitCodes", JobChecks::exitCodes,
-                    "cronJobName", JobChecks::cronJobName,
-                    "cronSchedule", JobChecks::cronSchedule,
-                    "timeZone", JobChecks::timeZone);
+                    "jobSelector",
+                    JobChecks::jobSelector,
+                    "jobUpdate",
+                    JobChecks::jobUpdate,
+                    "indexedJobName",
+                    JobChecks::indexedJobName,
+                    "jobRestartPolicy",
+                    JobChecks::restartPolicy,
+                    "indexedJob",
+                    JobChecks::indexedJob,
+                    "failurePolicy",
+                    JobChecks::failurePolicy,
+                    "exitCodes",
+                    JobChecks::exitCodes,
+                    "cronJobName",
+                    JobChecks::cronJobName,
+                    "cronSchedule",
+                    JobChecks::cronSchedule,
+                    "timeZone",
+                    JobChecks::timeZone);
 
     private static final int MAX_INDEXED_PARALLELISM = 100_000;
 
@@ -43,6 +54,15 @@ final class JobChecks {
                         .allMatch(key -> key.endsWith("job-name"));
         if (!spec.get("manualSelector").is("true") && !isGenerated) {
             selector.invalid("`selector` not auto-generated");
+        }
+    }
+
+    private static void indexedJobName(Field job) {
+        Field name = job.get("metadata.name");
+        long completions = job.get("spec.completions").number();
+        if (completions > 0
+                && !TextFormat.DNS_LABEL.matches(name.text() + "-" + (completions - 1))) {
+            name.invalid("must form a DNS label with the highest index, for the pod's hostname");
         }
     }
 

@@ -3,9 +3,11 @@ package dev.portolan.api.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +27,10 @@ public final class KindValidator {
 
     /**
      * Validates an object whose values have the types of its schema. An update is not refused for
-     * an error that the stored object has too, so that its finalizers can always be removed.
+     * an error that the stored object has too, so that its finalizers can always be removed. A
+     * status is checked only if it changes.
      *
+     * @param kind the requested kind, whose rules apply after those of the stored kind
      * @param served the new object, with its defaults
      * @param old the stored object, with its defaults; empty for a create
      */
@@ -35,8 +39,15 @@ public final class KindValidator {
         JsonNode oldNode = old.map(Document::node).orElseGet(MissingNode::getInstance);
         Findings findings = run(kind, served.node(), oldNode);
         List<StatusCause> causes = new ArrayList<>(findings.causes());
+        if (old.isEmpty() || served.at("status").equals(oldNode.path("status"))) {
+            causes.removeIf(cause -> cause.field().startsWith("status."));
+        }
         if (!causes.isEmpty() && old.isPresent()) {
             causes.removeAll(run(kind, oldNode, oldNode).causes());
+        }
+        if (old.isPresent() && kind.type().equals(ResourceType.REPLICATION_CONTROLLERS)) {
+            // Kubernetes warns of the template that the update replaces.
+            findings = run(kind, oldNode, oldNode);
         }
         boolean sameSpec = served.has("spec") && served.at("spec").equals(oldNode.path("spec"));
         return new AdmissionCheck.Review(
@@ -48,7 +59,11 @@ public final class KindValidator {
         Field root = Field.root(object, old, findings);
         if (covers(kind)) {
             MetadataChecks.objectMetadata(root.get("metadata"));
-            RuleTable.of(kind).check(root);
+            KindConversion conversion = KindConversion.of(kind);
+            RuleTable.of(conversion.stored()).check(root);
+            if (conversion.converts()) {
+                RuleTable.of(kind).check(root);
+            }
         } else {
             MetadataChecks.qualifiedNames(root.get("metadata"));
         }

@@ -50,6 +50,9 @@ final class NetworkChecks {
     private static void ingressPath(Field rule) {
         Field path = rule.get("path");
         Field type = rule.get("pathType");
+        if (type.isPresent()) {
+            ingressBackend(rule.get("backend"));
+        }
         boolean isStandard = type.is("Exact") || type.is("Prefix");
         if (isStandard || (type.is("ImplementationSpecific") && path.isPresent())) {
             TextFormat.ABSOLUTE_PATH.check(path);

@@ -10,22 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** The warnings about a pod or pod template that is valid, but probably not what was meant. */
 final class PodWarnings {
-    private static final Map<String, String> DEPRECATED_NODE_LABELS =
+    /** The deprecated node labels, and their replacements. */
+    static final Map<String, String> RENAMED_NODE_LABELS =
             Map.of(
-                    "beta.kubernetes.io/arch",
-                            "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
-                    "beta.kubernetes.io/os",
-                            "deprecated since v1.14; use \"kubernetes.io/os\" instead",
-                    "failure-domain.beta.kubernetes.io/region",
-                            "deprecated since v1.17; use \"topology.kubernetes.io/region\" instead",
-                    "failure-domain.beta.kubernetes.io/zone",
-                            "deprecated since v1.17; use \"topology.kubernetes.io/zone\" instead",
-                    "beta.kubernetes.io/instance-type",
-                            "deprecated since v1.17; use \"node.kubernetes.io/instance-type\""
-                                    + " instead");
+                    "beta.kubernetes.io/arch", "kubernetes.io/arch",
+                    "beta.kubernetes.io/os", "kubernetes.io/os",
+                    "failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region",
+                    "failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone",
+                    "beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type");
+
     private static final Map<String, String> REMOVED_VOLUME_TYPES =
             Map.of(
                     "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+",
@@ -41,14 +38,16 @@ final class PodWarnings {
     /** Each earlier port with the same number gets a warning; this bounds the quadratic work. */
     private static final int MAX_COMPARED_PORTS = 8;
 
+    private static final int MAX_COMPARED_FILES = 32;
     private static final int MAX_NAMES_LENGTH = 400;
+    private static final String LABEL_VALUE = "(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?";
 
     private PodWarnings() {}
 
     static void check(Field spec) {
         Field selector = spec.get("nodeSelector");
         for (String key : selector.keys()) {
-            Optional.ofNullable(DEPRECATED_NODE_LABELS.get(key)).ifPresent(selector.key(key)::warn);
+            deprecation(key).ifPresent(selector.key(key)::warn);
         }
         spec.get("volumes").items().forEach(PodWarnings::volume);
         ValueRules.repeated(spec.get("hostAliases"), "ip")
@@ -71,29 +70,109 @@ final class PodWarnings {
     }
 
     private static void volume(Field volume) {
-        String name = "volume " + volume.get("name").value();
+        String name = abbreviate("volume " + volume.get("name").value());
         for (String type : volume.keys()) {
             Optional.ofNullable(REMOVED_VOLUME_TYPES.get(type)).ifPresent(volume.get(type)::warn);
         }
-        repeatedPaths(
-                volume.get("configMap"),
-                name + " (ConfigMap " + volume.get("configMap.name").value() + ")");
-        repeatedPaths(
-                volume.get("secret"),
-                name + " (Secret " + volume.get("secret.secretName").value() + ")");
-        repeatedPaths(volume.get("downwardAPI"), name + " (DownwardAPI)");
-        if (volume.get("projected.sources").items().stream()
-                .anyMatch(source -> source.value().isEmpty())) {
-            volume.warnPlainly(name + " (Projected) has no sources provided");
+        List<VolumeFile> projected = new ArrayList<>();
+        for (Field source : volume.get("projected.sources").items()) {
+            if (source.value().isEmpty()) {
+                volume.warnPlainly(name + " (Projected) has no sources provided");
+            }
+            forEachFile(
+                    source,
+                    (origin, path) ->
+                            addFile(
+                                    projected,
+                                    new VolumeFile(path, " (" + origin + ")"),
+                                    name + " (Projected)"));
+        }
+        List<VolumeFile> files = new ArrayList<>();
+        forEachFile(
+                volume,
+                (origin, path) ->
+                        addFile(files, new VolumeFile(path, ""), name + " (" + origin + ")"));
+    }
+
+    /** Passes the origin and the path of each file in a volume or in a projected source. */
+    private static void forEachFile(Field source, BiConsumer<String, Field> action) {
+        Field secret = source.get(source.has("name") ? "secret.secretName" : "secret.name");
+        Map.of(
+                        "configMap",
+                        "ConfigMap " + source.get("configMap.name").value(),
+                        "secret",
+                        "Secret " + secret.value(),
+                        "downwardAPI",
+                        "DownwardAPI")
+                .forEach((type, origin) ->
+                        source.get(type)
+                                .get("items")
+                                .items()
+                                .forEach(item ->
+                                        action.accept(abbreviate(origin), item.get("path"))));
+        if (source.has("serviceAccountToken")) {
+            action.accept("ServiceAccountToken", source.get("serviceAccountToken.path"));
         }
     }
 
-    private static void repeatedPaths(Field source, String volume) {
-        // Each warning repeats the names, which can be as long as the request.
-        String names = MessageText.abbreviate(volume, MAX_NAMES_LENGTH);
-        for (Field path : ValueRules.repeated(source.get("items"), "path")) {
-            source.warnPlainly(
-                    names + ": overlapping paths: " + path.value() + " with " + path.value());
+    private record VolumeFile(Field path, String origin) {
+        boolean contains(VolumeFile other) {
+            return (other.path.text() + "/").startsWith(path.text() + "/");
+        }
+
+        String describe() {
+            return abbreviate(path.value().toString()) + origin;
+        }
+    }
+
+    private static void addFile(List<VolumeFile> earlier, VolumeFile file, String volume) {
+        for (VolumeFile other : earlier) {
+            if (file.contains(other) || other.contains(file)) {
+                file.path()
+                        .warnPlainly(
+                                volume
+                                        + ": overlapping paths: "
+                                        + file.describe()
+                                        + " with "
+                                        + other.describe());
+            }
+        }
+        if (earlier.size() < MAX_COMPARED_FILES
+                && file.path().text().length() <= MAX_NAMES_LENGTH) {
+            earlier.add(file);
+        }
+    }
+
+    /** Each warning repeats the names, which can be as long as the request. */
+    private static String abbreviate(String name) {
+        return MessageText.abbreviate(name, MAX_NAMES_LENGTH);
+    }
+
+    static void nodeLabel(Field key) {
+        deprecation(key.text()).ifPresent(advice -> key.warn(key.text() + " is " + advice));
+    }
+
+    private static Optional<String> deprecation(String label) {
+        return Optional.ofNullable(RENAMED_NODE_LABELS.get(label))
+                .map(name ->
+                        "deprecated since v1.%d; use \"%s\" instead"
+                                .formatted(name.startsWith("kubernetes.io/") ? 14 : 17, name));
+    }
+
+    static void labelValue(Field value) {
+        String prefix = abbreviate(value.text()) + " is invalid, ";
+        if (value.text().length() > 63) {
+            value.warn(prefix + "must be no more than 63 characters");
+        }
+        if (!value.text().matches(LABEL_VALUE)) {
+            value.warn(
+                    prefix
+                            + "a valid label must be an empty string or consist of alphanumeric"
+                            + " characters, '-', '_' or '.', and must start and end with an"
+                            + " alphanumeric character (e.g. 'MyValue',  or 'my_value',  or"
+                            + " '12345', regex used for validation is '"
+                            + LABEL_VALUE
+                            + "')");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,10 +25,10 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code each:} and {@code values:} apply it to the items of a list or the values of a map.
- *   <li>{@code if(type=A,B):} and {@code unless(type=A,B):} test another field of the object;
- *       without values, they test that it is present.
- *   <li>{@code optional:} skips an empty string. {@code always:} checks even an empty or absent
- *       one.
+ *   <li>{@code if(type=A,B):} and {@code unless(type=A,B):} test another field of the object, or
+ *       after {@code /} of the root; without values, they test that it is present.
+ *   <li>{@code onCreate:} skips an update, and {@code optional:} an empty string. {@code always:}
+ *       checks even an empty or absent one.
  *   <li>{@code at(name):} reports errors at a sibling, and {@code at():} at the parent. A leading
  *       {@code ^} goes up one more level, and {@code /} starts at the root.
  * </ul>
@@ -52,6 +53,7 @@ final class RuleSyntax {
                             ServiceChecks.BY_NAME,
                             NetworkChecks.BY_NAME,
                             AdmissionChecks.BY_NAME,
+                            StatusChecks.BY_NAME,
                             ConfigurationChecks.BY_NAME)
                     .flatMap(checks -> checks.entrySet().stream())
                     .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -117,6 +119,7 @@ final class RuleSyntax {
                     (object, map) -> map.keys().forEach(key -> rest.check(object, map.key(key)));
             case "if" -> guarded(condition(argument), rest);
             case "unless" -> guarded(condition(argument).negate(), rest);
+            case "onCreate" -> guarded(object -> !object.isUpdate(), rest);
             case "optional" ->
                     (object, field) -> {
                         if (!field.isEmpty()) {
@@ -141,9 +144,11 @@ final class RuleSyntax {
         List<String> parts = Splitter.onPattern("[=,]").splitToList(text);
         String path = parts.getFirst();
         List<String> values = parts.subList(1, parts.size());
+        UnaryOperator<Field> find =
+                object -> path.startsWith("/") ? place(object, path) : object.get(path);
         return values.isEmpty()
-                ? object -> object.get(path).isPresent()
-                : object -> values.contains(object.get(path).text());
+                ? object -> find.apply(object).isPresent()
+                : object -> values.contains(find.apply(object).text());
     }
 
     private static Field place(Field field, String path) {

@@ -16,13 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /** The compiler of the rule tables. It compiles each kind once, on first use. Thread-safe. */
 final class RuleTable {
     private static final ObjectNode TABLE =
             BundledYaml.load(RuleTable.class, "pods.yaml")
                     .<ObjectNode>setAll(BundledYaml.load(RuleTable.class, "kinds.yaml"))
+                    .<ObjectNode>setAll(BundledYaml.load(RuleTable.class, "status.yaml"))
                     .setAll(BundledYaml.load(RuleTable.class, "admission.yaml"));
+
+    /** The parts of a status, in which Kubernetes does not enforce the schema's required fields. */
+    private static final Pattern REPORT = Pattern.compile(".*(Status|(?<!Match)Condition)");
+
     private static final Map<String, Rule> KINDS = new ConcurrentHashMap<>();
 
     private RuleTable() {}
@@ -45,13 +51,12 @@ final class RuleTable {
         object.fields()
                 .forEach((name, field) -> {
                     if (!entry.has(name)
+                            && !REPORT.matcher(definition).matches()
                             && object.required().contains(name)
                             && field.schema().resolved() instanceof Scalar) {
                         rules.add(RuleSyntax.parse(name, "required"));
                     }
-                    if (!name.equals("metadata")
-                            && !name.equals("status")
-                            && !entry.path(name).asText().equals("opaque")) {
+                    if (!name.equals("metadata") && !entry.path(name).asText().equals("opaque")) {
                         boolean onCreate = entry.path(name).asText().equals("onCreate");
                         nested(field.schema())
                                 .ifPresent(rule ->

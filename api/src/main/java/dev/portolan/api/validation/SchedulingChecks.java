@@ -44,6 +44,7 @@ final class SchedulingChecks {
         Set<String> later = new HashSet<>();
         for (Field constraint : constraints.items().reversed()) {
             String key = constraint.get("topologyKey").text();
+            PodWarnings.nodeLabel(constraint.get("topologyKey"));
             String pair = "{" + key + ", " + constraint.get("whenUnsatisfiable").text() + "}";
             if (!later.add(pair)) {
                 constraint.get("{topologyKey, whenUnsatisfiable}").withText(pair).duplicate();
@@ -76,9 +77,9 @@ final class SchedulingChecks {
         }
         TextFormat.QUALIFIED_NAME.check(requirement.get("key"));
         boolean isPreference = requirement.parent().parent().parent().has("weight");
-        if (!isPreference) {
-            values.items().forEach(TextFormat.LABEL_VALUE::check);
-        }
+        values.items()
+                .forEach(isPreference ? PodWarnings::labelValue : TextFormat.LABEL_VALUE::check);
+        PodWarnings.nodeLabel(requirement.get("key"));
     }
 
     private static void nodeFieldRequirement(Field requirement) {

@@ -5,16 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The checks of a Service's ports, type and addresses. */
+/** The checks of a Service's ports, type and addresses, and of its endpoints. */
 final class ServiceChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "servicePorts", ServiceChecks::ports,
-                    "serviceType", ServiceChecks::type,
-                    "clusterIps", ServiceChecks::clusterIps,
-                    "externalIp", ServiceChecks::externalIp,
-                    "sourceRanges", ServiceChecks::sourceRanges,
-                    "serviceWarnings", ServiceChecks::warnings);
+                    "servicePorts",
+                    ServiceChecks::ports,
+                    "serviceType",
+                    ServiceChecks::type,
+                    "clusterIps",
+                    ServiceChecks::clusterIps,
+                    "externalIp",
+                    ServiceChecks::externalIp,
+                    "portNames",
+                    ServiceChecks::portNames,
+                    "sourceRanges",
+                    ServiceChecks::sourceRanges,
+                    "serviceWarnings",
+                    ServiceChecks::warnings);
 
     private ServiceChecks() {}
 
@@ -23,14 +31,13 @@ final class ServiceChecks {
         if (ports.isEmpty() && !isHeadless(spec) && !spec.get("type").is("ExternalName")) {
             ports.required("");
         }
+        portNames(spec);
         ValueRules.repeated(ports, "name").forEach(Field::duplicate);
         Set<String> numbers = new HashSet<>();
         Set<String> nodePorts = new HashSet<>();
         for (Field port : ports.items()) {
             String protocol = "/" + port.get("protocol").text();
-            if (ports.value().size() > 1 && !port.has("name")) {
-                port.get("name").required("");
-            }
+
             if (!numbers.add(port.get("port").text() + protocol)) {
                 port.duplicate();
             }
@@ -44,6 +51,15 @@ final class ServiceChecks {
                 if (!nodePorts.add(nodePort.text() + protocol)) {
                     nodePort.duplicate();
                 }
+            }
+        }
+    }
+
+    private static void portNames(Field parent) {
+        List<Field> ports = parent.get("ports").items();
+        for (Field port : ports) {
+            if (ports.size() > 1 && !port.has("name")) {
+                port.get("name").required("");
             }
         }
     }

@@ -74,6 +74,11 @@ public enum TextFormat {
     FILE_PATH(
             text -> RELATIVE_PATH.matches(text) && !text.startsWith(".."),
             RELATIVE_PATH.requirement),
+    ISCSI_NAME(
+            matching(
+                    1024,
+                    "iqn\\.\\d{4}-\\d{2}\\.[-.A-Za-z0-9]+:[^,;*&$|\\s]+|eui.[A-Za-z0-9]{16}|naa.[A-Za-z0-9]{32}"),
+            "must be valid format starting with iqn, eui, or naa"),
     IP(
             text -> IpPrefix.ofAddress(text).isPresent(),
             "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"),

@@ -1,5 +1,6 @@
 package dev.portolan.api.validation;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,25 @@ final class ValueRules {
             case "required" -> failIf(Field::isEmpty, field -> field.required(""));
             case "present" -> failIf(field -> !field.isPresent(), field -> field.required(""));
             case "immutable" -> ValueRules::immutable;
+            case "notAbove" ->
+                    failIf(
+                            field ->
+                                    arguments.stream()
+                                            .anyMatch(other ->
+                                                    field.number()
+                                                            > field.parent().get(other).number()),
+                            field ->
+                                    field.invalid(
+                                            "cannot be greater than "
+                                                    + String.join(" or ", arguments)));
+            case "neverFalls" ->
+                    failIf(
+                            field -> field.number() < field.old().asLong(),
+                            field -> field.invalid("cannot be decremented"));
+            case "unset" ->
+                    failIf(
+                            field -> !field.value().isEmpty() || !field.text().isEmpty(),
+                            field -> field.invalid("needs to be unset"));
             case "frozen" ->
                     failIf(
                             Field::isChanged,
@@ -56,6 +76,16 @@ final class ValueRules {
                     failIf(
                             field -> field.text().length() > Integer.parseInt(first),
                             field -> field.tooLong(Integer.parseInt(first)));
+            case "atMostChars" ->
+                    failIf(
+                            field ->
+                                    field.text().getBytes(StandardCharsets.UTF_8).length
+                                            > Integer.parseInt(first),
+                            field -> field.invalid("can have at most " + first + " characters"));
+            case "prefix" ->
+                    failIf(
+                            field -> !field.text().startsWith(first),
+                            field -> field.unsupported(List.of(first + "...")));
             case "port" -> ValueRules::port;
             case "portOrName" -> ValueRules::portOrName;
             case "nonNegative" -> ValueRules::nonNegative;

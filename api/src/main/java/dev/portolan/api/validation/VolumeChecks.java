@@ -146,8 +146,10 @@ final class VolumeChecks {
                 && spec.has("dataSourceRef")) {
             spec.invalid("must match dataSourceRef");
         }
-        PodWarnings.fractionalBytes(spec.get("resources.requests"));
-        PodWarnings.fractionalBytes(spec.get("resources.limits"));
+        // Kubernetes leaves "spec" out of the path in a StatefulSet's claim template.
+        Field claim = spec.parent().parent().value().isArray() ? spec.at(spec.parent()) : spec;
+        PodWarnings.fractionalBytes(claim.get("resources.requests"));
+        PodWarnings.fractionalBytes(claim.get("resources.limits"));
     }
 
     /** A claim may grow in any phase, because only the members know whether it is bound. */
@@ -212,8 +214,22 @@ final class VolumeChecks {
             spec.get("persistentvolumesource")
                     .forbidden("spec.persistentvolumesource is immutable after creation");
         }
-        if (!spec.get("nodeAffinity").old().isMissingNode()) {
-            ValueRules.immutable(spec.get("nodeAffinity").at(volume.get("nodeAffinity")));
+        Field affinity = spec.get("nodeAffinity");
+        if (!affinity.old().isMissingNode() && !renamesLabelsAtMost(affinity)) {
+            ValueRules.immutable(affinity.at(volume.get("nodeAffinity")));
         }
+    }
+
+    private static boolean renamesLabelsAtMost(Field affinity) {
+        JsonNode renamed = affinity.old().deepCopy();
+        List<JsonNode> before = renamed.findParents("key");
+        List<String> keys = affinity.value().findValuesAsText("key");
+        for (int i = 0; i < Math.min(before.size(), keys.size()); i++) {
+            String key = before.get(i).path("key").asText();
+            if (PodWarnings.RENAMED_NODE_LABELS.getOrDefault(key, "").equals(keys.get(i))) {
+                ((ObjectNode) before.get(i)).put("key", keys.get(i));
+            }
+        }
+        return renamed.equals(affinity.value());
     }
 }

@@ -15,7 +15,7 @@ keepEmpty: [
   v1.IngressClassParametersReference.apiGroup, v1.IngressClassParametersReference.namespace, scope,
   v1.NetworkPolicyPort.protocol, v1.RoleRef.apiGroup, v1.StatefulSetSpec.serviceName, reclaimPolicy, volumeBindingMode,
   holderIdentity, preferredHolder, v1.LeaseSpec.strategy, discovery.v1.EndpointPort.name, v1.Endpoint.hostname,
-  v1.Endpoint.nodeName, zone, reportingComponent, reportingInstance, v2.HPAScalingRules.policies]
+  v1.Endpoint.nodeName, v1.EndpointAddress.nodeName, pathType, zone, reportingComponent, reportingInstance, v2.HPAScalingRules.policies]
 omitEmpty: [v1.PersistentVolumeSpec.storageClassName]
 omitZero: [
   minReadySeconds, hostPort, nodePort, healthCheckNodePort, initialDelaySeconds, v1.Probe.timeoutSeconds,

@@ -36,7 +36,7 @@ v1.StatefulSetUpdateStrategy:
   rollingUpdate.partition: if(type=RollingUpdate):min(0)
 v1.StatefulSetPersistentVolumeClaimRetentionPolicy: {whenDeleted: "enum(Retain,Delete)", whenScaled: "enum(Retain,Delete)"}
 v1.Job:
-  $: jobSelector jobUpdate
+  $: jobSelector jobUpdate onCreate:if(spec.completionMode=Indexed):indexedJobName
   spec.selector: immutable
   spec.completionMode: immutable
   spec.podFailurePolicy: immutable
@@ -74,6 +74,7 @@ v1.CronJobSpec:
   jobTemplate.spec.manualSelector: enum(false)
 
 # Scaling and disruption
+v1.HorizontalPodAutoscaler: {}
 v2.HorizontalPodAutoscalerSpec: {$: replicaBounds, scaleTargetRef: scaleTarget, minReplicas: min(1), maxReplicas: min(1)}
 v2.CrossVersionObjectReference: {kind: required pathSegment, name: required pathSegment}
 v2.MetricSpec: {$: metricSource, type: any}
@@ -96,10 +97,12 @@ v1.PodDisruptionBudgetSpec:
   minAvailable: if(maxUnavailable):at():invalid countOrPercent(100)
   maxUnavailable: countOrPercent(100)
   unhealthyPodEvictionPolicy: enum(AlwaysAllow,IfHealthyBudget)
-v1.PriorityClass: {$: priorityValue, value: frozen, preemptionPolicy: "notEmpty enum(PreemptLowerPriority,Never) immutable"}
+v1.PriorityClass: {$: priorityValue, value: frozen, preemptionPolicy: "notEmpty onCreate:enum(PreemptLowerPriority,Never) immutable"}
 
 # Networking
-v1.Service: {metadata.name: optional:serviceName}
+v1.Service:
+  metadata.name: optional:serviceName
+  status.loadBalancer.ingress: unless(spec.type=LoadBalancer):optional:forbidden
 v1.ServiceSpec:
   $: servicePorts serviceType clusterIps serviceWarnings
   type: enum(ClusterIP,ExternalName,LoadBalancer,NodePort)
@@ -121,11 +124,15 @@ v1.ServicePort:
   protocol: enum(SCTP,TCP,UDP)
   targetPort: portOrName
   appProtocol: qualifiedName
+v1.Endpoints: {}
+v1.EndpointSubset: {$: "anyOf(addresses,notReadyAddresses) portNames"}
+v1.EndpointAddress: {ip: always:externalIp, hostname: dnsLabel, nodeName: subdomain}
+core.v1.EndpointPort: {name: dnsLabel, port: port, protocol: "enum(SCTP,TCP,UDP)", appProtocol: qualifiedName}
 v1.IngressSpec: {$: ingressRoutes, ingressClassName: subdomain}
 v1.IngressRule: {host: ingressHost}
 v1.IngressTLS: {hosts: each:wildcardHost, secretName: subdomain}
 v1.HTTPIngressRuleValue: {paths: required}
-v1.HTTPIngressPath: {$: ingressPath, pathType: "required enum(Exact,ImplementationSpecific,Prefix)"}
+v1.HTTPIngressPath: {$: ingressPath, pathType: "present enum(Exact,ImplementationSpecific,Prefix)", backend: opaque}
 v1.IngressBackend: {$: ingressBackend, service: opaque}
 v1.APIService: {$: apiService}
 v1.APIServiceSpec:

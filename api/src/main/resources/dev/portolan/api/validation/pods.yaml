@@ -158,6 +158,19 @@ v1.CSIPersistentVolumeSource: {driver: required always:driverName maxLength(63)}
 v1.LocalVolumeSource: {path: required noBacksteps}
 v1.CephFSVolumeSource: {monitors: required}
 v1.RBDVolumeSource: {monitors: required}
+v1.CephFSPersistentVolumeSource: {monitors: required}
+v1.RBDPersistentVolumeSource: {monitors: required}
+v1.GitRepoVolumeSource: {directory: relativePath}
+v1.GCEPersistentDiskVolumeSource: {pdName: at(^persistentDisk.pdName):required, partition: "at(^persistentDisk.partition):range(0,255)"}
+v1.AWSElasticBlockStoreVolumeSource: {partition: "range(0,255)"}
+v1.ISCSIVolumeSource: {iqn: required iscsiName, initiatorName: at(initiatorname):iscsiName, lun: "range(0,255)", secretRef: if(chapAuthDiscovery):present if(chapAuthSession):present}
+v1.ISCSIPersistentVolumeSource: {iqn: required iscsiName, initiatorName: at(initiatorname):iscsiName, lun: "range(0,255)", secretRef: if(chapAuthDiscovery):present if(chapAuthSession):present}
+v1.FCVolumeSource: {targetWWNs: unless(wwids):required if(wwids):invalid, lun: "if(targetWWNs):present if(targetWWNs):range(0,255)"}
+v1.AzureDiskVolumeSource:
+  cachingMode: enum(None,ReadOnly,ReadWrite)
+  kind: enum(Dedicated,Managed,Shared)
+  diskURI: any required if(kind=Managed):prefix(/subscriptions/) unless(kind=Managed):prefix(https://)
+v1.CinderVolumeSource: {secretRef.name: if(secretRef):required}
 v1.EphemeralVolumeSource: {volumeClaimTemplate: present}
 v1.PersistentVolumeClaimTemplate: {metadata.labels: labels, metadata.annotations: annotations}
 

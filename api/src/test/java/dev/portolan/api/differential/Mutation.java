@@ -44,6 +44,12 @@ record Mutation(String name, String pointer, JsonNode value) {
         return mutations;
     }
 
+    static List<Mutation> ofStatus(ObjectNode manifest) {
+        List<Mutation> mutations = new ArrayList<>();
+        collect("/status", manifest.path("status"), mutations);
+        return mutations;
+    }
+
     private static void collect(String pointer, JsonNode value, List<Mutation> mutations) {
         replacements(pointer, value)
                 .forEach((name, replacement) -> {

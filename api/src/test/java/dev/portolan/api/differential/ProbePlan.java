@@ -97,6 +97,17 @@ final class ProbePlan {
         writes.add(Probe.json(kind + " store", "POST", collection, stored));
         dryRuns.add(new Probe(kind + " get", "GET", path, "application/json", ""));
         dryRuns.add(apply(kind + " apply again", path, stored));
+        if (manifest.has("status") && !manifest.get("status").isEmpty()) {
+            for (Mutation mutation : Mutation.ofStatus(manifest)) {
+                dryRuns.add(
+                        new Probe(
+                                kind + " status " + mutation.description(),
+                                "PATCH",
+                                path + "/status" + DRY_RUN,
+                                "application/merge-patch+json",
+                                mutation.applyTo(manifest).retain("status").toString()));
+            }
+        }
         for (Mutation mutation : mutations) {
             if (UPDATE_MUTATIONS.contains(mutation.name())
                     && !mutation.pointer().matches("/metadata/name|/stringData.*")) {

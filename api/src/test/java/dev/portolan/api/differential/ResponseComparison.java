@@ -17,7 +17,6 @@ final class ResponseComparison {
     private static final Set<String> SERVER_CHOSEN =
             Set.of("uid", "creationTimestamp", "nodePort", "healthCheckNodePort");
 
-    /** The kinds for which kube-apiserver counts no generations. */
     private ResponseComparison() {}
 
     /** Returns one line for each difference; none if the responses agree. */
@@ -110,6 +109,12 @@ final class ResponseComparison {
             // Kubernetes' controller adds it a moment later.
             case "Deployment" -> removeFirstRevision(metadata);
             case "DaemonSet" -> removeTemplateGeneration(metadata);
+            case "LimitRange" ->
+                    metadata.put(
+                            "name",
+                            metadata.path("name")
+                                    .asText()
+                                    .replaceFirst("^[-0-9a-f]{36}$", "generated"));
             case "Job" -> removeGeneratedUid(object);
             case "Pod" -> {
                 object.withObject("/spec")

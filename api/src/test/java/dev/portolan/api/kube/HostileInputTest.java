@@ -174,8 +174,7 @@ class HostileInputTest {
     void refusesValuesThatGoCannotDecode(String plural, String field, String message) {
         InProcessApiClient.Response response =
                 postYaml(CORE + plural, "metadata: {name: b}\n" + field);
-        // Events have no rules beyond their schema, whose violations are all 422.
-        assertRejected(response, plural.equals("events") ? 422 : 400, message);
+        assertRejected(response, 400, message);
         assertThat(response.text("message")).doesNotContain("hunter2");
     }
 
@@ -184,8 +183,9 @@ class HostileInputTest {
         InProcessApiClient.Response event =
                 postYaml(
                         CORE + "events",
-                        "{metadata: {name: e}, involvedObject: {}, count: 2.0, eventTime:"
-                                + " '2026-01-01T00:00:00.5Z'}");
+                        "{metadata: {name: e}, involvedObject: {namespace: a}, action: A, reason:"
+                                + " R, reportingComponent: c, reportingInstance: i, count: 2.0,"
+                                + " eventTime: '2026-01-01T00:00:00.5Z'}");
         assertThat(event.text("count")).isEqualTo("2");
         assertThat(event.text("eventTime")).isEqualTo("2026-01-01T00:00:00.500000Z");
     }

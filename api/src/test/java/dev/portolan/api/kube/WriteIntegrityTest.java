@@ -99,8 +99,8 @@ class WriteIntegrityTest {
     @Test
     void anApplyOwnsOnlyTheFieldsOfItsSubresource() {
         String service =
-                "{metadata: {labels: {a: b}}, spec: {type: ExternalName, externalName: #}, status:"
-                        + " {loadBalancer: {ingress: [{hostname: #}]}}}";
+                "{metadata: {labels: {a: b}}, spec: {type: LoadBalancer, ports: [{name: #, port:"
+                        + " 80}]}, status: {loadBalancer: {ingress: [{hostname: #}]}}}";
         apply(SERVICE, "owner", service.replace("#", "one"));
 
         assertThat(

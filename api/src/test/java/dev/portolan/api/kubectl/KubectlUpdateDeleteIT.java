@@ -82,7 +82,7 @@ class KubectlUpdateDeleteIT {
                         "--subresource=status",
                         "--type=merge",
                         "-p",
-                        "{\"status\":{\"readyReplicas\":1},\"spec\":{\"replicas\":9}}")
+                        "{\"status\":{\"replicas\":1,\"readyReplicas\":1},\"spec\":{\"replicas\":9}}")
                 .assertSuccess();
         assertThat(
                         field(

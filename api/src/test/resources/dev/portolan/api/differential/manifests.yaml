@@ -163,6 +163,20 @@ pod:
           metadata: {labels: {use: scratch}}
           spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
+pod:
+  topologySpreadConstraints: [{maxSkew: 1, topologyKey: failure-domain.beta.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}]
+  affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: beta.kubernetes.io/os, operator: Exists}]}}]}}
+  volumes:
+    - {name: nested, secret: {secretName: login, items: [{key: a, path: a}, {key: b, path: a/b}]}}
+    - {name: all, projected: {sources: [{secret: {name: login, items: [{key: a, path: a/b}]}}, {configMap: {name: settings, items: [{key: a, path: a}]}}]}}
+    - {name: git, gitRepo: {repository: example.com/shop, directory: shop}}
+    - {name: gce, gcePersistentDisk: {pdName: disk, partition: 1}}
+    - {name: aws, awsElasticBlockStore: {volumeID: disk, partition: 1}}
+    - {name: iscsi, iscsi: {targetPortal: 10.0.0.1, iqn: "iqn.2026-01.com.example:disk", lun: 1, chapAuthSession: true, secretRef: {name: login}}}
+    - {name: fc, fc: {targetWWNs: [a], lun: 1}}
+    - {name: azure, azureDisk: {diskName: disk, diskURI: "https://example.com/disk", cachingMode: None}}
+    - {name: cinder, cinder: {volumeID: disk, secretRef: {name: login}}}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web, labels: {app: web}, annotations: {example.com/owner: shop}, finalizers: [example.com/keep]}
@@ -177,6 +191,7 @@ spec:
   template:
     metadata: {labels: {app: web, tier: front}, annotations: {example.com/scrape: "true"}}
     spec: {containers: [{name: web, image: "web:1"}]}
+status: {observedGeneration: 1, replicas: 3, updatedReplicas: 3, readyReplicas: 2, availableReplicas: 2, unavailableReplicas: 1, collisionCount: 1, conditions: [{type: Available, status: "True"}]}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -197,6 +212,7 @@ spec:
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], storageClassName: fast, resources: {requests: {storage: 10Gi}}}
+status: {observedGeneration: 1, replicas: 3, currentReplicas: 3, updatedReplicas: 3, readyReplicas: 2, availableReplicas: 2}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -207,6 +223,7 @@ spec:
   updateStrategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 10%, maxSurge: 0}}
   selector: {matchLabels: {app: agent}}
   template: {metadata: {labels: {app: agent}}, spec: {restartPolicy: Always, containers: [{name: agent, image: agent}]}}
+status: {currentNumberScheduled: 1, desiredNumberScheduled: 1, numberMisscheduled: 1, numberReady: 1}
 ---
 apiVersion: apps/v1
 kind: ReplicaSet
@@ -216,6 +233,13 @@ spec:
   minReadySeconds: 5
   selector: {matchLabels: {app: web}}
   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:1"}]}}
+status: {replicas: 2, fullyLabeledReplicas: 2, readyReplicas: 2, availableReplicas: 2}
+---
+apiVersion: v1
+kind: ReplicationController
+metadata: {name: web}
+spec: {replicas: 2, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:1", env: [{name: A}], resources: {limits: {memory: 100m}}}]}}}
+status: {replicas: 2, readyReplicas: 2}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -233,6 +257,14 @@ spec:
       - {action: FailJob, onExitCodes: {containerName: import, operator: In, values: [42]}}
       - {action: Ignore, onPodConditions: [{type: DisruptionTarget, status: "True"}]}
   template: {spec: {restartPolicy: Never, activeDeadlineSeconds: 60, containers: [{name: import, image: "import:1"}]}}
+status:
+  startTime: "2026-01-31T12:00:00Z"
+  completionTime: "2026-01-31T13:00:00Z"
+  succeeded: 4
+  active: 0
+  ready: 0
+  terminating: 0
+  conditions: [{type: SuccessCriteriaMet, status: "True"}, {type: Complete, status: "True"}]
 ---
 apiVersion: batch/v1
 kind: Job
@@ -296,12 +328,13 @@ spec:
   loadBalancerClass: example.com/balancer
   loadBalancerSourceRanges: [192.0.2.0/24]
   ports: [{port: 443}]
+status: {loadBalancer: {ingress: [{ip: 192.0.2.1, ipMode: VIP}, {hostname: shop.example.com}]}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: node}, spec: {type: NodePort, ports: [{port: 80}]}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: alias}, spec: {type: ExternalName, externalName: db.example.com}}
+{apiVersion: v1, kind: Service, metadata: {name: alias}, spec: {type: ExternalName, externalName: db.example.com}, status: {loadBalancer: {ingress: [{hostname: db}]}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -316,6 +349,7 @@ spec:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
           - {path: /api, pathType: ImplementationSpecific, backend: {service: {name: api, port: {name: http}}}}
+status: {loadBalancer: {ingress: [{ip: 192.0.2.1, hostname: shop.example.com}]}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
@@ -347,11 +381,13 @@ spec:
       object: {describedObject: {apiVersion: v1, kind: Service, name: web}, metric: {name: hits}, target: {type: Value, value: 1k}}
   behavior:
     scaleDown: {stabilizationWindowSeconds: 60, selectPolicy: Min, policies: [{type: Pods, value: 1, periodSeconds: 60}]}
+status: {currentReplicas: 2, desiredReplicas: 2}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: web}
 spec: {minAvailable: 50%, unhealthyPodEvictionPolicy: AlwaysAllow, selector: {matchLabels: {app: web}}}
+status: {disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2}
 ---
 {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: {maxUnavailable: 1}}
 ---
@@ -489,3 +525,38 @@ kind: VolumeAttributesClass
 metadata: {name: differential}
 driverName: csi.example.com
 parameters: {iops: "3000"}
+---
+apiVersion: autoscaling/v1
+kind: HorizontalPodAutoscaler
+metadata: {name: old}
+spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: old}, minReplicas: 2, maxReplicas: 10, targetCPUUtilizationPercentage: 60}
+---
+apiVersion: v1
+kind: Endpoints
+metadata: {name: manual}
+subsets:
+  - addresses: [{ip: 10.0.0.1, hostname: web, nodeName: node-1}]
+    ports: [{name: dns, port: 53, protocol: UDP}, {name: http, port: 80, appProtocol: http}]
+---
+apiVersion: v1
+kind: Event
+metadata: {name: "shop:reader.1"}
+involvedObject: {kind: Role, name: "shop:reader", namespace: differential-rules}
+reason: Bound
+message: The role is in use
+type: Normal
+count: 2
+source: {component: binder}
+---
+apiVersion: events.k8s.io/v1
+kind: Event
+metadata: {name: web.1}
+regarding: {kind: Deployment, name: web, namespace: differential-rules}
+eventTime: "2026-01-31T12:00:00.000000Z"
+series: {count: 2, lastObservedTime: "2026-01-31T12:00:01.000000Z"}
+reportingController: example.com/scaler
+reportingInstance: scaler-0
+action: Scale
+reason: Scaled
+note: Two replicas
+type: Normal

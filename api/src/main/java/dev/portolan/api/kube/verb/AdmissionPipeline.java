@@ -274,10 +274,11 @@ final class AdmissionPipeline {
         AdmissionCheck.Review validation =
                 isCustom
                         ? CustomResourceRules.validate(resourceRequest, document, old)
-                        : ObjectValidation.validate(kind, document, old);
-        List<String> reportedFields = causes.stream().map(StatusCause::field).toList();
+                        : ObjectValidation.validate(resourceRequest, document, old);
+        List<String> reported =
+                causes.stream().map(cause -> cause.reason() + cause.field()).toList();
         validation.causes().stream()
-                .filter(cause -> isCustom || !reportedFields.contains(cause.field()))
+                .filter(cause -> isCustom || !reported.contains(cause.reason() + cause.field()))
                 .forEach(causes::add);
         rejectIfInvalid(kind, document, causes);
         return new AdmittedObject(document, validation.warnings());

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease or Event is
- * written.
+ * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease, Event or
+ * LimitRange is written.
  */
 final class KindNormalizer {
     private static final Pattern TIME_PARTS =
@@ -37,6 +37,9 @@ final class KindNormalizer {
         } else if (kind.kind().equals("Event")) {
             formatMicroTime(object, "eventTime");
             formatMicroTime(object.path("series"), "lastObservedTime");
+        } else if (kind.kind().equals("LimitRange")
+                && object.at("/metadata/name").asText().isEmpty()) {
+            object.withObject("/metadata").put("name", object.at("/metadata/uid").asText());
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** The validator of an object's name, labels and annotations. */
 final class MetadataValidator {
-    private static final int MAX_RBAC_NAME_LENGTH = 1024;
+    private static final int MAX_FREE_NAME_LENGTH = 1024;
 
     /** Types whose names appear in DNS names or label values, and must therefore be DNS labels. */
     private static final Set<ResourceType> DNS_LABEL_NAMED_TYPES =
@@ -27,8 +27,11 @@ final class MetadataValidator {
                     ResourceType.SERVICE_IMPORTS,
                     ResourceType.MEMBER_CLUSTERS);
 
-    /** RBAC names only have to be valid path segments, so they may contain colons and capitals. */
+    /** The names in this group and of these types only have to be valid path segments. */
     private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
+
+    private static final Set<ResourceType> FREELY_NAMED_TYPES =
+            Set.of(ResourceType.DISRUPTION_BUDGETS, ResourceType.EVENTS);
 
     private static final String LABEL_KEY_RULE =
             "a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional"
@@ -68,12 +71,12 @@ final class MetadataValidator {
     }
 
     private static void checkName(ServedKind kind, String name, List<StatusCause> causes) {
-        if (kind.group().equals(RBAC_GROUP)) {
-            if (name.length() > MAX_RBAC_NAME_LENGTH) {
+        if (kind.group().equals(RBAC_GROUP) || FREELY_NAMED_TYPES.contains(kind.type())) {
+            if (name.length() > MAX_FREE_NAME_LENGTH) {
                 causes.add(
                         StatusCause.invalid(
                                 "metadata.name",
-                                "must have at most " + MAX_RBAC_NAME_LENGTH + " characters"));
+                                "must have at most " + MAX_FREE_NAME_LENGTH + " characters"));
             }
             if (name.contains("/") || name.contains("%") || name.equals(".") || name.equals("..")) {
                 causes.add(invalid("metadata.name", name, "must not contain '/' or '%'"));

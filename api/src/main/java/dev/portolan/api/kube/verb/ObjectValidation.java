@@ -53,7 +53,8 @@ final class ObjectValidation {
 
     /** Validates the served form of an object. The rules run only if all values have their type. */
     static AdmissionCheck.Review validate(
-            ServedKind kind, Document object, Optional<Document> old) {
+            ResourceRequest request, Document object, Optional<Document> old) {
+        ServedKind kind = request.kind();
         boolean hasRules = KindValidator.covers(kind);
         ValidationReport report =
                 hasRules
@@ -67,7 +68,7 @@ final class ObjectValidation {
                         .toList();
         return hasRules && causes.isEmpty()
                 ? KindValidator.validate(
-                        kind,
+                        request.requestedKind(),
                         KindDefaults.served(kind, object),
                         old.map(stored -> KindDefaults.served(kind, stored)))
                 : new AdmissionCheck.Review(causes, List.of());

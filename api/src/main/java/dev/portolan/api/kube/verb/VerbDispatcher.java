@@ -12,6 +12,7 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
@@ -136,6 +137,10 @@ public final class VerbDispatcher {
     public ApiResponse handle(ResourceRequest resourceRequest) {
         rbacAuthorizer.require(resourceRequest.caller(), resourceRequest.accessRequest());
         requireKnownSubresource(resourceRequest);
+        if (resourceRequest.kind().definitionName().equals("v1.Endpoints")) {
+            ResponseWarnings.add(
+                    "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
+        }
         if (resourceRequest.kind().origin() == ServedKind.Origin.CUSTOM
                 && !resourceRequest.isScale()
                 && !resourceRequest.method().matches("GET|DELETE")
