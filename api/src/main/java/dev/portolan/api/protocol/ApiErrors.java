@@ -80,11 +80,6 @@ public final class ApiErrors {
                         .withCauses(causes));
     }
 
-    /** Returns the error for an apply that does not fit the schema: 500 without a reason. */
-    public static ApiException untypedPatch(String detail) {
-        return new ApiException(500, "", "failed to create typed patch object: " + detail);
-    }
-
     public static ApiException methodNotAllowed() {
         return new ApiException(
                 405,

@@ -139,15 +139,7 @@ public final class ApiFuzzTarget {
         if (response instanceof ApiResponse.Chunked list) {
             list.chunks().forEachRemaining(_ -> {});
         }
-        if (!(response instanceof ApiResponse.Buffered buffered)) {
-            return 200;
-        }
-        // As in Kubernetes, an apply that does not fit the schema gets 500.
-        return buffered.code() == 500
-                        && new String(buffered.body(), StandardCharsets.UTF_8)
-                                .contains("failed to create typed patch object")
-                ? 400
-                : buffered.code();
+        return response instanceof ApiResponse.Buffered buffered ? buffered.code() : 200;
     }
 
     private void restore(FuzzedKind target) {

@@ -75,10 +75,12 @@ final class ApplyHandler {
         AdmissionPipeline.Decoded decoded =
                 AdmissionPipeline.decode(request.requestedKind(), body, lenient);
         if (!decoded.unknownFields().isEmpty()) {
-            throw ApiErrors.untypedPatch(
+            throw ApiErrors.badRequest(
                     decoded.unknownFields().stream()
                             .map(path -> "." + path + ": field not declared in schema")
-                            .collect(Collectors.joining(", ")));
+                            .collect(
+                                    Collectors.joining(
+                                            ", ", "failed to create typed patch object: ", "")));
         }
         ObjectNode config = decoded.object();
         retainWritableFields(request, config);
@@ -219,7 +221,8 @@ final class ApplyHandler {
                                     ? conflicts.namingVersion(
                                             request.kind().apiVersion(), "autoscaling/v1")
                                     : conflicts);
-            case ApplyResult.Invalid(String message) -> throw ApiErrors.untypedPatch(message);
+            case ApplyResult.Invalid(String message) ->
+                    throw request.invalid(request.name(), StatusCause.invalid("patch", message));
         };
     }
 

@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.protocol.ApiErrors;
-import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
-import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.schema.KindLookup;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.override.OverrideTarget;
@@ -51,7 +49,7 @@ public final class DryRunApplier {
     /**
      * Returns the object as it would be stored; empty if its content would not change.
      *
-     * @throws ApiException if the apply would be refused
+     * @throws dev.portolan.api.protocol.ApiException if the apply would be refused
      */
     public Optional<WhatIf.ObjectApplied> apply(Document manifest) {
         ResourceRequest apply = applyRequest(manifest);
@@ -62,21 +60,12 @@ public final class DryRunApplier {
                     object -> put(key, object.edit(DryRunApplier::takeOverClientSideApply)));
         }
         Optional<Document> after =
-                DryRunResult.of(() -> handle(apply)).object().map(StoredObject::content);
+                DryRunResult.of(() -> verbs.handle(apply)).object().map(StoredObject::content);
         after.ifPresent(object -> put(key, object));
         return after.filter(object ->
                         !before.map(OverrideTarget::authoredFields)
                                 .equals(Optional.of(OverrideTarget.authoredFields(object))))
                 .map(object -> new WhatIf.ObjectApplied(key, object));
-    }
-
-    /** Reports a manifest that does not fit its schema as the caller's mistake. */
-    private ApiResponse handle(ResourceRequest apply) {
-        try {
-            return verbs.handle(apply);
-        } catch (ApiException e) {
-            throw e.status().reason().isEmpty() ? ApiErrors.badRequest(e.status().message()) : e;
-        }
     }
 
     /**
