@@ -18,6 +18,7 @@ import java.util.OptionalInt;
  * @param reason a machine-readable reason, such as {@code NotFound}
  * @param message a human-readable description
  * @param retryAfterSeconds the delay before the client should retry
+ * @param continueToken the token with which an expired list can go on, or empty
  */
 @RecordBuilder
 public record FailureStatus(
@@ -26,7 +27,7 @@ public record FailureStatus(
         String message,
         Subject subject,
         List<StatusCause> causes,
-        OptionalInt retryAfterSeconds)
+        OptionalInt retryAfterSeconds, String continueToken)
         implements FailureStatusBuilder.With {
     /**
      * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural
@@ -56,7 +57,7 @@ public record FailureStatus(
     }
 
     public FailureStatus(int code, String reason, String message) {
-        this(code, reason, message, Subject.NONE, List.of(), OptionalInt.empty());
+        this(code, reason, message, Subject.NONE, List.of(), OptionalInt.empty(), "");
     }
 
     public FailureStatus withRetryAfter(int seconds) {
@@ -65,6 +66,7 @@ public record FailureStatus(
 
     public ObjectNode toJson() {
         ObjectNode status = ResponseJson.newTypedObject("v1", "Status");
+        putUnlessEmpty(status.withObjectProperty("metadata"), "continue", continueToken);
         status.put("status", "Failure");
         status.put("message", message);
         status.put("reason", reason);

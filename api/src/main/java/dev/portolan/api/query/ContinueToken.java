@@ -1,5 +1,7 @@
 package dev.portolan.api.query;
 
+import java.util.Optional;
+import java.time.Instant;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.resource.Namespace;
@@ -14,15 +16,16 @@ import java.util.List;
 /**
  * The {@code continue} token of a paginated list, opaque to clients.
  *
- * @param revision the revision at which all pages are read
+ * @param revision the revision at which all pages are read; zero to go on at the latest
+ * @param issued the time at which the page before was read
  * @param namespace the namespace of the last object sent
  * @param name the name of the last object sent
  */
-public record ContinueToken(Revision revision, Namespace namespace, String name) {
+public record ContinueToken(Revision revision, Instant issued, Namespace namespace, String name) {
     private static final String FORMAT_VERSION = "1";
 
-    public static ContinueToken after(ResourceKey last, Revision revision) {
-        return new ContinueToken(revision, last.namespace(), last.name());
+    public static ContinueToken after(ResourceKey last, Revision revision, Instant now) {
+        return new ContinueToken(revision, now, last.namespace(), last.name());
     }
 
     /**
@@ -35,14 +38,24 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
             String[] parts =
                     new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8)
                             .split("/", -1);
-            if (parts.length == 4 && parts[0].equals(FORMAT_VERSION)) {
+            if (parts.length == 5 && parts[0].equals(FORMAT_VERSION)) {
                 return new ContinueToken(
-                        Revision.parse(parts[1]), Namespace.of(parts[2]), parts[3]);
+                        Revision.parse(parts[1]), Instant.ofEpochMilli(Long.parseLong(parts[2])), Namespace.of(parts[3]), parts[4]);
             }
         } catch (IllegalArgumentException e) {
             throw invalidToken();
         }
         throw invalidToken();
+    }
+
+    /** Returns empty for the {@link #successor} of an expired token. */
+    public Optional<Revision> exactRevision() {
+        return Optional.of(revision).filter(exact -> exact.isAfter(Revision.ZERO));
+    }
+
+    /** Returns the token that goes on from the same key at the latest revision. */
+    ContinueToken successor() {
+        return new ContinueToken(Revision.ZERO, issued, namespace, name);
     }
 
     /** Returns true if the key belongs to a later page. */
@@ -69,7 +82,7 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
     @Override
     public String toString() {
         String plain =
-                String.join("/", FORMAT_VERSION, revision.toString(), namespace.name(), name);
+                String.join("/", FORMAT_VERSION, revision.toString(), Long.toString(issued.toEpochMilli()), namespace.name(), name);
         return Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(plain.getBytes(StandardCharsets.UTF_8));

@@ -1,5 +1,6 @@
 package dev.portolan.api.query;
 
+import java.time.Instant;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
@@ -39,7 +40,7 @@ public record ListPage(
             ResourceList collection,
             ListSelector selector,
             Optional<ContinueToken> after,
-            int limit) {
+            int limit, Instant now) {
         List<StoredObject> items = new ArrayList<>();
         List<StoredObject> candidates = collection.items();
         for (int i = after.map(token -> token.firstIndexIn(candidates)).orElse(0);
@@ -59,7 +60,7 @@ public record ListPage(
                         collection.revision(),
                         items,
                         Optional.of(
-                                ContinueToken.after(items.getLast().key(), collection.revision())),
+                                ContinueToken.after(items.getLast().key(), collection.revision(), now)),
                         remaining);
             }
             items.add(object);

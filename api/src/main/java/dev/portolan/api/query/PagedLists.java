@@ -1,5 +1,10 @@
 package dev.portolan.api.query;
 
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.api.protocol.ApiException;
+import dev.portolan.api.protocol.ApiErrors;
+import java.time.InstantSource;
+import java.time.Instant;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
@@ -23,6 +28,11 @@ public final class PagedLists {
     private static final int MAX_LISTS = 16;
     private static final Duration LIFETIME = Duration.ofMinutes(1);
 
+    /** Kubernetes compacts its history at this interval, so its tokens last at least as long. */
+    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
+
+    private final InstantSource clock;
+
     private final Cache<Key, ResourceList> collections =
             CacheBuilder.newBuilder()
                     .concurrencyLevel(1)
@@ -39,12 +49,17 @@ public final class PagedLists {
             String accept,
             Map<String, List<String>> query) {}
 
+    public PagedLists(InstantSource clock) {
+        this.clock = clock;
+    }
+
     /**
      * Returns a page. Most lists end with their first page, so a collection is kept from the second
      * one on.
      *
      * @param visible the permission by which {@code scan} filters; a change discards its result
-     * @param scan reads the collection, at the revision of {@code after} if that is present
+     * @param scan reads the collection, at the exact revision of {@code after} if it has one
+     * @throws ApiException 410 with a successor if {@code after} has expired
      */
     public ListPage page(
             ApiRequest request,
@@ -53,8 +68,12 @@ public final class PagedLists {
             Optional<ContinueToken> after,
             int limit,
             Supplier<ResourceList> scan) {
-        if (after.isEmpty()) {
-            return ListPage.select(scan.get(), selector, after, limit);
+        Instant now = clock.instant();
+        if (after.flatMap(ContinueToken::exactRevision).isEmpty()) {
+            return ListPage.select(scan.get(), selector, after, limit, now);
+        }
+        if (now.isAfter(after.get().issued().plus(TOKEN_LIFETIME))) {
+            throw expired(after.get());
         }
         String revision = after.get().revision().toString();
         var key =
@@ -64,14 +83,25 @@ public final class PagedLists {
                         request.path(),
                         request.accept(),
                         request.withParameter("continue", revision).query());
-        ResourceList collection =
-                Objects.requireNonNullElseGet(collections.getIfPresent(key), scan);
-        ListPage page = ListPage.select(collection, selector, after, limit);
+        ResourceList collection;
+        try {
+            collection = Objects.requireNonNullElseGet(collections.getIfPresent(key), scan);
+        } catch (StoreException e) {
+            throw e.reason() == StoreException.Reason.EXPIRED ? expired(after.get()) : e;
+        }
+        ListPage page = ListPage.select(collection, selector, after, limit, now);
         if (page.next().isPresent()) {
             collections.asMap().putIfAbsent(key, collection);
         } else {
             collections.invalidate(key);
         }
         return page;
+    }
+
+    private static ApiException expired(ContinueToken token) {
+        return new ApiException(
+                ApiErrors.expired(
+                                "The provided continue parameter is too old to display a consistent list result. Start a new list, or get the rest as it is now with the continue token in this response.")
+                        .withContinueToken(token.successor().toString()));
     }
 }

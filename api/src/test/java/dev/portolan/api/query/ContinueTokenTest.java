@@ -1,5 +1,6 @@
 package dev.portolan.api.query;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,7 @@ class ContinueTokenTest {
     void resumesAfterTheLastObjectSent() {
         ContinueToken token =
                 ContinueToken.parse(
-                        ContinueToken.after(key("b", "m"), new Revision(42)).toString());
+                        ContinueToken.after(key("b", "m"), new Revision(42), Instant.EPOCH).toString());
         assertThat(token.revision()).isEqualTo(new Revision(42));
         assertThat(token.isBefore(key("b", "m"))).isFalse();
         assertThat(token.isBefore(key("b", "n"))).isTrue();

@@ -33,11 +33,12 @@ import java.util.function.Supplier;
 public final class ReadHandler {
     private final ResourceStore store;
     private final InstantSource clock;
-    private final PagedLists pagedLists = new PagedLists();
+    private final PagedLists pagedLists;
 
     public ReadHandler(ResourceStore store, InstantSource clock) {
         this.store = store;
         this.clock = clock;
+        this.pagedLists = new PagedLists(clock);
     }
 
     /** The result of a read, with warnings for the client. */
@@ -97,11 +98,11 @@ public final class ReadHandler {
     private ReadResult<ResourceList> readAll(
             ResourceRequest resourceRequest, Optional<ContinueToken> after) {
         Optional<Revision> exact =
-                after.map(ContinueToken::revision)
+                after.flatMap(ContinueToken::exactRevision)
                         .or(() -> ResourceVersionOptions.exactRevision(resourceRequest.request()));
         if (exact.isPresent()) {
             return new ReadResult<>(
-                    listAt(resourceRequest, exact.get(), after.isPresent()), List.of());
+                    store.listAt(resourceRequest.kind().type(), resourceRequest.namespace(), exact.get()), List.of());
         }
         return readWithFallback(
                 ResourceVersionOptions.consistency(resourceRequest.request()),
@@ -112,22 +113,7 @@ public final class ReadHandler {
                                 consistency));
     }
 
-    private ResourceList listAt(
-            ResourceRequest resourceRequest, Revision revision, boolean continued) {
-        try {
-            return store.listAt(
-                    resourceRequest.kind().type(), resourceRequest.namespace(), revision);
-        } catch (StoreException e) {
-            if (e.reason() == StoreException.Reason.EXPIRED && continued) {
-                throw new ApiException(
-                        ApiErrors.expired(
-                                "The provided continue parameter is too old to display a consistent"
-                                        + " list result. Start a new list without the continue"
-                                        + " parameter."));
-            }
-            throw e;
-        }
-    }
+    
 
     /**
      * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.

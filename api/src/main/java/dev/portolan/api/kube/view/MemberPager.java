@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.view;
 
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
@@ -125,8 +126,7 @@ final class MemberPager {
                         selector,
                         Optional.of(cursor.after())
                                 .filter(token -> !token.isEmpty())
-                                .map(ContinueToken::parse),
-                        limit);
+                                .map(ContinueToken::parse), limit, Instant.EPOCH);
         return new Part(page.items(), page.next().map(ContinueToken::toString).orElse(""));
     }
 
@@ -225,7 +225,7 @@ final class MemberPager {
                                     .getBytes(UTF_8),
                             request.request().path().getBytes(UTF_8));
             return new ContinueToken(
-                    REVISION, Namespace.NONE, Base64.getUrlEncoder().encodeToString(sealed));
+                    REVISION, Instant.EPOCH, Namespace.NONE, Base64.getUrlEncoder().encodeToString(sealed));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot seal a continue token", e);
         }

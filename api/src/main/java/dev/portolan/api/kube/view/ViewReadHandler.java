@@ -70,7 +70,7 @@ final class ViewReadHandler {
     private final MemberPager pager;
     private final ViewAccess access;
     private final InstantSource clock;
-    private final PagedLists pagedLists = new PagedLists();
+    private final PagedLists pagedLists;
     private final ReadHandler storeReads;
     private final WatchHandler watches;
     private final Map<ServedKind, ServedKind> withClusterColumn =
@@ -87,6 +87,7 @@ final class ViewReadHandler {
         this.pager = pager;
         this.access = access;
         this.clock = clock;
+        this.pagedLists = new PagedLists(clock);
         this.storeReads = new ReadHandler(store, clock);
         this.watches = new WatchHandler(store, clock);
     }
@@ -125,7 +126,7 @@ final class ViewReadHandler {
         }
         Optional<ContinueToken> after = http.parameter("continue").map(ContinueToken::parse);
         Optional<Revision> exact =
-                after.map(ContinueToken::revision)
+                after.flatMap(ContinueToken::exactRevision)
                         .or(() -> ResourceVersionOptions.exactRevision(http));
         int limit = ListPage.parseLimit(http);
         if (after.filter(token -> token.revision().equals(MemberPager.REVISION)).isPresent()) {

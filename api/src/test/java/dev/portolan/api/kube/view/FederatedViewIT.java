@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.view;
 
+import java.time.Instant;
+import dev.portolan.api.query.ContinueToken;
 import static dev.portolan.api.kube.view.ViewFixture.ADMIN;
 import static dev.portolan.api.kube.view.ViewFixture.ANN;
 import static dev.portolan.api.kube.view.ViewFixture.PODS;
@@ -114,6 +116,16 @@ class FederatedViewIT {
                 assertThat(events).containsExactly("DELETED gone", "ADDED new", "ADDED a.alpha"));
         view.create(PODS, pod.formatted("later"));
         await().untilAsserted(() -> assertThat(events).endsWith("ADDED later", "BOOKMARK "));
+    }
+
+    @Test
+    void aPageOfALostVersionHasASuccessor() {
+        List.of("a", "b").forEach(name -> members.putPod("alpha", "default", name, "Deployment", "web"));
+        var lost = new ContinueToken(ViewCache.FIRST_REVISION.next().next(), Instant.parse("2100-01-01T00:00:00Z"), Namespace.of("default"), "a.alpha");
+
+        String successor = view.get(ANN, PODS + "?continue=" + lost).text("metadata", "continue");
+
+        assertThat(view.names(ANN, PODS + "?continue=" + successor)).containsExactly("b.alpha");
     }
 
     @Test
