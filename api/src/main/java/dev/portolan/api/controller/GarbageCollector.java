@@ -231,6 +231,8 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
         options.putObject("preconditions").put("resourceVersion", object.revision().toString());
         if (delete.foreground()) {
             options.put("propagationPolicy", "Foreground");
+        } else if (!OwnerState.hasPolicyFinalizer(object.content())) {
+            options.put("propagationPolicy", "Background");
         }
         boolean ownerNeverSeen =
                 !deletedOwners.containsKey(delete.owner().uid())

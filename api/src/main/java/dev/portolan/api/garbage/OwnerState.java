@@ -30,4 +30,10 @@ public enum OwnerState {
         }
         return finalizers.contains(FOREGROUND_FINALIZER) ? DELETING_DEPENDENTS : PRESENT;
     }
+
+    /** Returns true if an object's finalizers choose the propagation policy of its deletion. */
+    public static boolean hasPolicyFinalizer(Document object) {
+        List<String> finalizers = ObjectFields.finalizers(object);
+        return finalizers.contains(ORPHAN_FINALIZER) || finalizers.contains(FOREGROUND_FINALIZER);
+    }
 }

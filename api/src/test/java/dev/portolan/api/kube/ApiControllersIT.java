@@ -66,6 +66,26 @@ class ApiControllersIT {
     }
 
     @Test
+    void aJobOrphansItsDependentsByDefaultButNotWhenItIsCollected() {
+        String jobs = "/apis/batch/v1/namespaces/default/jobs";
+        String job =
+                "{'metadata':{'name':'%s',%s},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
+        String parent = owners(create("parent", ""));
+        for (String name : List.of("deleted", "collected")) {
+            String uid = api.expect(201, "root", "POST", jobs, job.formatted(name, parent)).json().uid();
+            create(
+                    "of-" + name,
+                    owners("{\"apiVersion\": \"batch/v1\", \"kind\": \"Job\", \"name\": \"%s\", \"uid\": \"%s\"}".formatted(name, uid)));
+        }
+
+        api.delete(jobs + "/deleted", "");
+        until(() -> assertThat(api.get(jobs + "/deleted").code()).isEqualTo(404));
+        delete("parent", "Background");
+
+        awaitNames("of-deleted");
+    }
+
+    @Test
     void aNamespaceGoesOnceAControllerHasRemovedItsLastFinalizer() {
         String shop = "/api/v1/namespaces/shop";
         api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");

@@ -36,6 +36,9 @@ final class DeleteHandler {
     private static final Set<String> PROTECTED_NAMESPACES =
             Set.of("default", "kube-system", "kube-public", Namespace.SYSTEM.name());
 
+    private static final Set<ResourceType> ORPHANING_BY_DEFAULT =
+            Set.of(ResourceType.JOBS, ResourceType.REPLICATION_CONTROLLERS);
+
     private final OptimisticStore store;
     private final NamespaceDeleter namespaceDeleter;
     private final ReadHandler readHandler;
@@ -208,7 +211,16 @@ final class DeleteHandler {
                 && !finalizers.contains(StoredCrd.CLEANUP_FINALIZER)) {
             finalizers.add(StoredCrd.CLEANUP_FINALIZER);
         }
-        if (!collectsGarbage) {
+        boolean hasPolicy = options.propagation().isPresent();
+        if (!collectsGarbage || (!hasPolicy && ObjectFields.isTerminating(object.content()))) {
+            return finalizers;
+        }
+        if (!hasPolicy
+                && !OwnerState.hasPolicyFinalizer(object.content())
+                && ORPHANING_BY_DEFAULT.contains(object.key().type())) {
+            // The pods go with the copies: nothing in a member would count or stop them later.
+            finalizers.remove(OrphanFinalizer.NAME);
+            finalizers.add(OwnerState.ORPHAN_FINALIZER);
             return finalizers;
         }
         List<String> result = options.withPolicyFinalizer(finalizers);
