@@ -120,6 +120,9 @@ public record ScaleSubresourceClient(
         }
         try {
             Document served = VersionConversion.served(kind, object.get()).content();
+            if (kind.lacksReplicas(served)) {
+                throw new ScaleException(key.name() + " has no replica count");
+            }
             return new Scale(object.get(), kind.scale().orElseThrow().desiredReplicas(served));
         } catch (ApiException e) {
             throw new ScaleException(e.status().message());

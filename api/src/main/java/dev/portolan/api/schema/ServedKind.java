@@ -139,6 +139,12 @@ public record ServedKind(
         return group().equals("authentication.k8s.io") || group().equals("authorization.k8s.io");
     }
 
+    /** Returns true for a custom object without the replica count of its {@code scale}. */
+    public boolean lacksReplicas(Document object) {
+        return applied.isPresent()
+                && !object.node().at(scale.orElseThrow().specReplicas().replace('.', '/')).isNumber();
+    }
+
     public Optional<ConversionWebhook> conversionWebhook() {
         return applied.flatMap(own -> own.definition().webhook());
     }

@@ -412,6 +412,13 @@ stories:
       - {do: GET $v1, accept: "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io"}
       - {do: GET $v1/a, accept: application/vnd.kubernetes.protobuf}
       - {do: GET /openapi/v3/apis/$GROUP/v1, until: Kscalables, compare: /components/schemas/com.example.crd-differential.v1.Kscalables/properties/spec}
+      - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: GET $v1/d/scale}
+      - {do: PATCH $v1/d/scale, body: {}}
+      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
+      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 2}}}
+      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
+      - {do: GET $v1/d}
       - {do: DELETE $v1/b}
       - {do: GET $v1/b}
   versioneds:

@@ -186,7 +186,8 @@ final class ApplyHandler {
         Document old = current.content();
         KindConversion conversion = request.conversion();
         Document served = conversion.toRequested(KindDefaults.served(request.kind(), old));
-        Document applied = mergeConfig(request, Optional.of(served), config, now);
+        Document merged = mergeConfig(request, Optional.of(served), config, now);
+        Document applied = request.isScale() ? ScaleHandler.withReplicas(request, served, merged) : merged;
         ObjectNode authored =
                 AuthoredForm.of(
                         request.kind(),

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * autoscaling/v1} Scale.
  */
 final class ScaleHandler {
+    /** The count that a change sees if a custom object has none, as in Kubernetes. */
+    private static final int NO_REPLICAS = Integer.MIN_VALUE;
+
     private final OptimisticStore store;
     private final UpdateHandler updateHandler;
 
@@ -38,8 +41,16 @@ final class ScaleHandler {
         StoredObject object =
                 store.readForAttempt(request.key(), 1)
                         .orElseThrow(() -> ApiErrors.notFound(request.key()));
-        return ApiResponse.json(
-                200, scaleOf(request, VersionConversion.served(request.kind(), object).render()));
+        Document served = VersionConversion.served(request.kind(), object).render();
+        if (request.kind().lacksReplicas(served)) {
+            throw new ApiException(ApiErrors.internal(aboutReplicas(request, "does not exist")));
+        }
+        return ApiResponse.json(200, scaleOf(request, served));
+    }
+
+    private static String aboutReplicas(ResourceRequest request, String problem) {
+        return "the spec replicas field \"%s\" %s"
+                .formatted(request.kind().scale().orElseThrow().specReplicas(), problem);
     }
 
     /**
@@ -100,6 +111,15 @@ final class ScaleHandler {
                 .withWarnings(result.warnings());
     }
 
+    /** Completes the merged parent of an applied Scale. A count that nobody owns any more is 0. */
+    static Document withReplicas(ResourceRequest request, Document before, Document merged) {
+        String[] path = splitPath(request.kind().scale().orElseThrow().specReplicas());
+        if (!merged.has(path) && !before.has(path)) {
+            throw ApiErrors.badRequest(aboutReplicas(request, "cannot be empty"));
+        }
+        return merged.has(path) ? merged : merged.edit(root -> putAtPath(root, path, 0));
+    }
+
     /** Handles a {@code PUT} of the Scale. */
     ApiResponse.Buffered replace(ResourceRequest request) {
         ObjectNode body = RequestBodyParser.parseObject(request.request());
@@ -109,6 +129,9 @@ final class ScaleHandler {
     private static int parseReplicas(ResourceRequest request, JsonNode replicas) {
         if (replicas.isMissingNode() || replicas.isNull()) {
             return 0;
+        }
+        if (replicas.intValue() == NO_REPLICAS) {
+            throw ApiErrors.badRequest(aboutReplicas(request, "cannot be empty"));
         }
         if (!replicas.isInt() || replicas.intValue() < 0) {
             throw invalid(request, replicas + ": must be a non-negative integer");
@@ -140,11 +163,15 @@ final class ScaleHandler {
                 List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp")) {
             object.optionalText("metadata", field).ifPresent(value -> metadata.put(field, value));
         }
-        scale.putObject("spec").put("replicas", paths.desiredReplicas(object));
+        int replicas = request.kind().lacksReplicas(object) ? NO_REPLICAS : paths.desiredReplicas(object);
+        ObjectNode spec = scale.putObject("spec");
+        if (replicas != 0) {
+            spec.put("replicas", replicas);
+        }
         ObjectNode status = scale.putObject("status");
         status.put("replicas", object.at(splitPath(paths.statusReplicas())).asInt(0));
         if (!paths.labelSelector().isEmpty()) {
-            status.put("selector", selectorText(object.at(splitPath(paths.labelSelector()))));
+            ResponseJson.putUnlessEmpty(status, "selector", selectorText(object.at(splitPath(paths.labelSelector()))));
         }
         return scale;
     }
