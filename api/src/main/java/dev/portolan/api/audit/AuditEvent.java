@@ -238,11 +238,8 @@ final class AuditEvent implements RequestAudit {
      */
     private static JsonNode parseRequest(ApiRequest request) {
         try {
-            if (request.contentType().contains("apply-patch")) {
-                return RequestBodyParser.parseYamlObject(request.body());
-            }
             return request.method().equals("PATCH")
-                    ? RequestBodyParser.parseJson(request)
+                    ? RequestBodyParser.parsePatch(request, new ArrayList<>())
                     : RequestBodyParser.parseObject(request, new ArrayList<>());
         } catch (ApiException e) {
             return MissingNode.getInstance();

@@ -1,5 +1,7 @@
 package dev.portolan.api.body;
 
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,49 +24,53 @@ public final class RequestBodyParser {
     private RequestBodyParser() {}
 
     /**
-     * Parses the body as one object, according to its content type.
+     * Parses the body as one object, according to its content type. {@link FieldValidation} decides on repeated fields, of which the last wins.
      *
      * @throws ApiException 400 if it is malformed, 415 for an unsupported content type
      */
     public static ObjectNode parseObject(ApiRequest request) {
+        List<String> duplicates = new ArrayList<>();
+        ObjectNode object = parseObject(request, duplicates);
+        FieldValidation.report(duplicates, request);
+        return object;
+    }
+
+    /** Like {@link #parseObject(ApiRequest)}, but only collects a message for each repeated field. */
+    public static ObjectNode parseObject(ApiRequest request, List<String> duplicates) {
         return switch (mediaType(request)) {
-            case "", "application/json" -> requireObject(parseJson(request));
+            case "", "application/json" -> requireObject(parseJson(request, duplicates));
             case "application/yaml", "application/x-yaml", "text/yaml" ->
-                    parseYamlObject(request.body());
+                    parseYamlObject(request.body(), duplicates);
             case ProtobufBody.MEDIA_TYPE -> ProtobufBody.decode(request.body());
             default -> throw ApiErrors.unsupportedMediaType(SUPPORTED_MEDIA_TYPES);
         };
     }
 
-    /**
-     * Like {@link #parseObject(ApiRequest)}, but accepts repeated fields in JSON, and adds their
-     * paths to {@code duplicates}.
-     */
-    public static ObjectNode parseObject(ApiRequest request, List<String> duplicates) {
-        try {
-            return Set.of("", "application/json").contains(mediaType(request))
-                    ? requireObject(BoundedParser.parseJson(request.body(), duplicates))
-                    : parseObject(request);
-        } catch (IOException e) {
-            throw parseError(e);
-        }
+    /** Parses the body of a patch or an apply, and collects a message for each repeated field. */
+    public static JsonNode parsePatch(ApiRequest request, List<String> duplicates) {
+        return mediaType(request).endsWith("+yaml")
+                ? parseYamlObject(request.body(), duplicates)
+                : parseJson(request, duplicates);
     }
 
-    /** Parses the body as JSON regardless of its content type, as patches require. */
-    public static JsonNode parseJson(ApiRequest request) {
+    private static JsonNode parseJson(ApiRequest request, List<String> duplicates) {
         try {
-            return BoundedParser.parseJson(request.body());
+            return BoundedParser.parseJson(request.body(), duplicates);
         } catch (IOException e) {
             throw parseError(e);
         }
     }
 
     /**
-     * Parses YAML or JSON text.
+     * Parses YAML or JSON text without repeated fields.
      *
      * @throws ApiException 400 unless the text contains exactly one object
      */
     public static ObjectNode parseYamlObject(byte[] text) {
+        return parseYamlObject(text, null);
+    }
+
+    private static ObjectNode parseYamlObject(byte[] text, @Nullable List<String> duplicates) {
         IOException jsonFailure = null;
         if (text.length > 0 && text[0] == '{') {
             // Try JSON first: most clients send it, and it parses far faster. Flow-style YAML also
@@ -76,7 +82,7 @@ public final class RequestBodyParser {
             }
         }
         try {
-            List<JsonNode> documents = BoundedParser.parseYaml(text);
+            List<JsonNode> documents = BoundedParser.parseYaml(text, duplicates);
             if (documents.size() != 1) {
                 throw ApiErrors.badRequest(
                         "the body must be one object, with apiVersion, kind and metadata; found "

@@ -50,7 +50,7 @@ public final class BoundedParser {
     private final JsonParser parser;
     private int valueCount;
 
-    /** Receives the paths of repeated fields; null refuses them. */
+    /** Receives a message for each repeated field; null refuses them. */
     private final @Nullable List<String> duplicates;
 
     private BoundedParser(JsonParser parser, @Nullable List<String> duplicates) {
@@ -68,7 +68,7 @@ public final class BoundedParser {
     }
 
     /**
-     * Like {@link #parseJson(byte[])}, but the last value of a repeated field wins, and its path is
+     * Like {@link #parseJson(byte[])}, but the last value of a repeated field wins, and a message is
      * added to {@code duplicates}.
      */
     public static JsonNode parseJson(byte[] text, @Nullable List<String> duplicates)
@@ -88,9 +88,10 @@ public final class BoundedParser {
     /**
      * Parses a YAML stream and returns its non-empty documents.
      *
+     * @param duplicates as for JSON; null refuses repeated fields
      * @throws IOException if the text is malformed, exceeds a limit or contains an alias
      */
-    public static List<JsonNode> parseYaml(byte[] text) throws IOException {
+    public static List<JsonNode> parseYaml(byte[] text, @Nullable List<String> duplicates) throws IOException {
         int lineLength = 0;
         for (byte character : text) {
             lineLength = character == '\n' ? 0 : lineLength + 1;
@@ -106,7 +107,7 @@ public final class BoundedParser {
                                 .newDecoder()
                                 .decode(ByteBuffer.wrap(text))
                                 .toString())) {
-            var reader = new BoundedParser(parser, null);
+            var reader = new BoundedParser(parser, duplicates);
             List<JsonNode> documents = new ArrayList<>();
             while (parser.nextToken() != null) {
                 documents.add(reader.readDocument());
@@ -151,24 +152,25 @@ public final class BoundedParser {
         ObjectNode object = NODES.objectNode();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
-            if (object.has(name)) {
-                onDuplicate(name);
-            }
+            JsonStreamContext context = parser.getParsingContext();
             parser.nextToken();
+            if (object.has(name)) {
+                onDuplicate(context);
+            }
             object.set(name, readValue(depth + 1));
         }
         return object;
     }
 
-    private void onDuplicate(String name) throws JsonParseException {
+    private void onDuplicate(JsonStreamContext context) throws JsonParseException {
+        String byLine =
+                "line %d: key \"%s\" already set in map"
+                        .formatted(parser.currentTokenLocation().getLineNr(), MessageText.abbreviate(context.getCurrentName()));
         if (duplicates == null || duplicates.size() == SchemaValidator.MAX_PROBLEMS) {
-            throw new JsonParseException(
-                    parser,
-                    "line %d: key \"%s\" already set in map"
-                            .formatted(parser.currentTokenLocation().getLineNr(), name));
+            throw new JsonParseException(parser, byLine);
         }
         String path = "";
-        for (JsonStreamContext level = parser.getParsingContext();
+        for (JsonStreamContext level = context;
                 !level.inRoot();
                 level = level.getParent()) {
             path =
@@ -177,7 +179,8 @@ public final class BoundedParser {
                                     : "." + level.getCurrentName())
                             + path;
         }
-        duplicates.add(MessageText.abbreviate(path.substring(1)));
+        String byPath = "duplicate field \"" + MessageText.abbreviate(path.replaceFirst("^\\.", "")) + "\"";
+        duplicates.add(parser instanceof YAMLParser ? byLine : byPath);
     }
 
     private JsonNode readArray(int depth) throws IOException {

@@ -89,7 +89,7 @@ public final class SchemaValidator {
             ValuePath fieldPath = isMap ? path.key(name) : path.field(name);
             if (objectSchema.field(name).isEmpty()) {
                 if (unknownFields.size() < MAX_PROBLEMS) {
-                    unknownFields.add(fieldPath.toString());
+                    unknownFields.add(fieldPath.withoutKeys().toString());
                 }
             } else if (entry.getValue().size() > MAX_MAP_ENTRIES
                     && SIZE_LIMITED_MAPS.contains(name)) {

@@ -1,5 +1,6 @@
 package dev.portolan.api.crd;
 
+import java.util.stream.Stream;
 import static dev.portolan.api.crd.ComparedServers.CRDS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -169,6 +170,32 @@ class CrdDifferentialIT {
                                 "{\"spec\": " + patch + "}");
                     }
                 });
+    }
+
+    @Test
+    void repeatedFields() {
+        String maps = "/api/v1/namespaces/default/configmaps";
+        String yaml = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: repeated}\ndata: {a: b}\ndata:\n  c: d\n  c: e\n";
+        String json = "{\"data\": {\"a\": \"b\", \"a\": \"c\"}}";
+        Map<String, String> patches =
+                Map.of(
+                        "apply-patch+yaml", yaml,
+                        "merge-patch+json", json,
+                        "strategic-merge-patch+json", json,
+                        "json-patch+json", "[{\"op\": \"add\", \"path\": \"/a\", \"path\": \"/data\", \"value\": {\"f\": \"g\"}}]");
+        List<String> queries =
+                Stream.of("Strict", "Warn", "Ignore")
+                        .map(mode -> DRY_RUN + "&fieldManager=m&fieldValidation=" + mode)
+                        .toList();
+        for (String query : queries) {
+            servers.send("POST", maps + query, Map.of("Content-Type", "application/yaml"), yaml);
+        }
+        servers.send("POST", maps, "{\"metadata\": {\"name\": \"repeated\"}}");
+        for (String query : queries) {
+            patches.forEach((type, body) ->
+                    servers.send("PATCH", maps + "/repeated" + query, Map.of("Content-Type", "application/" + type), body));
+        }
+        servers.send("DELETE", maps + "/repeated", "");
     }
 
     @Test

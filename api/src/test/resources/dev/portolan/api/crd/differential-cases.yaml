@@ -123,6 +123,7 @@ schemasOfSpec:
   - {type: array, items: [{type: string}]}
   - {type: array, items: {type: string, maxLength: long}}
   - {type: array, items: {type: string, unknown: 1}}
+  - {type: object, properties: {a: {type: string, unknown: 1}}}
   - {type: array, items: {type: string}, additionalItems: false}
   - {type: array, items: {type: string}, uniqueItems: true}
   - {type: object, additionalProperties: {}}
@@ -419,6 +420,8 @@ stories:
       - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 2}}}
       - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
       - {do: GET $v1/d}
+      - {do: PATCH $v1/d, body: {spec: {count: 10, other: 1}}}
+      - {do: "PATCH $v1/d?fieldValidation=Strict", body: {spec: {other: 1}}}
       - {do: DELETE $v1/b}
       - {do: GET $v1/b}
   versioneds:

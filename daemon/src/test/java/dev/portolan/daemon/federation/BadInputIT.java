@@ -92,9 +92,9 @@ class BadInputIT {
         IsolatedKubectl.Result result =
                 kubectl.apply("refused.yaml", DEPLOYMENT.replace("replicas: 2", "replicaz: 3"));
         assertThat(result.exitCode()).isEqualTo(1);
-        // kubectl prints the patch before the server's message.
+        
         assertThat(result.err())
-                .startsWith("Error from server (BadRequest): error when applying patch:")
+                .startsWith("The request is invalid: patch: ")
                 .endsWith(": strict decoding error: unknown field \"spec.replicaz\"\n");
         assertThat(storedSpecs()).isEqualTo(before);
     }

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.body.FieldValidation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -59,12 +60,8 @@ final class AdmissionPipeline {
         this.translation = translation;
     }
 
-    /**
-     * A submitted object without its unknown fields.
-     *
-     * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
-     */
-    record Decoded(ObjectNode object, List<String> unknownFields, List<String> warnings) {}
+    /** A submitted object without its unknown fields. */
+    record Decoded(ObjectNode object, List<String> unknownFields) {}
 
     /**
      * Parses the object of a create or an update. {@code fieldValidation} decides on repeated
@@ -74,40 +71,21 @@ final class AdmissionPipeline {
         List<String> duplicates = new ArrayList<>();
         ObjectNode body = RequestBodyParser.parseObject(request.request(), duplicates);
         if (!duplicates.isEmpty()) {
-            List<String> repeated =
-                    duplicates.stream().map(path -> "duplicate field \"" + path + "\"").toList();
-            // A strict error names the unknown fields too. Otherwise, decoding warns of them.
+            // A strict error names the unknown fields too.
             List<String> unknown =
                     SchemaValidator.validateTypes(request.requestedKind().schema(), body)
                             .warnings();
-            warningsOf(
-                            Stream.concat(unknown.stream(), repeated.stream()).toList(),
-                            request.request())
-                    .stream()
-                    .filter(repeated::contains)
-                    .forEach(ResponseWarnings::add);
+            FieldValidation.report(
+                    Stream.concat(unknown.stream(), duplicates.stream()).toList(),
+                    request.request());
         }
         return body;
-    }
-
-    private static List<String> warningsOf(List<String> findings, ApiRequest request) {
-        String mode = request.parameter("fieldValidation").orElse("Warn");
-        return switch (mode) {
-            case "Strict" ->
-                    throw ApiErrors.badRequest(
-                            "strict decoding error: " + String.join(", ", findings));
-            case "Warn" -> findings;
-            case "Ignore" -> List.of();
-            default ->
-                    throw ApiErrors.badRequest(
-                            "fieldValidation must be Strict, Warn or Ignore, not \"" + mode + "\"");
-        };
     }
 
     /**
      * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
      *
-     * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
+     * @throws ApiException if {@link FieldValidation} refuses an unknown field
      */
     static Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
         ObjectLimits.check(object);
@@ -122,15 +100,14 @@ final class AdmissionPipeline {
             ObjectValidation.requireDecodable(kind, object, report, request);
         }
         if (report.unknownFields().isEmpty()) {
-            return new Decoded(object, List.of(), List.of());
+            return new Decoded(object, List.of());
         }
-        List<String> warnings = warningsOf(report.warnings(), request);
+        FieldValidation.report(report.warnings(), request);
         return new Decoded(
                 kind.applied().isPresent()
                         ? object
                         : SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(),
-                report.unknownFields(),
-                warnings);
+                report.unknownFields());
     }
 
     private static void removeRepeatedOwners(ObjectNode object, ApiRequest request) {
@@ -162,16 +139,14 @@ final class AdmissionPipeline {
     AdmittedObject admit(
             ResourceRequest resourceRequest,
             ObjectNode object,
-            Optional<Document> old,
-            List<String> earlierWarnings) {
+            Optional<Document> old) {
         ServedKind kind = resourceRequest.kind();
         markNewestField(kind, object);
         AdmittedObject valid = validate(resourceRequest, object, old);
         Document document = valid.content();
         List<StatusCause> causes = new ArrayList<>();
 
-        List<String> warnings = new ArrayList<>(earlierWarnings);
-        warnings.addAll(valid.warnings());
+        List<String> warnings = new ArrayList<>(valid.warnings());
         var written =
                 new AdmissionCheck.Input(
                         kind,

@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.body.FieldValidation;
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
@@ -96,7 +98,9 @@ final class ApplyHandler {
                     "",
                     List.of(StatusCause.required("fieldManager", "is required for apply patch")));
         }
-        ObjectNode config = RequestBodyParser.parseYamlObject(request.request().body());
+        List<String> duplicates = new ArrayList<>();
+        var config = (ObjectNode) RequestBodyParser.parsePatch(request.request(), duplicates);
+        FieldValidation.report(duplicates, request.request());
         if (config.path("apiVersion").asText().isEmpty()
                 || config.path("kind").asText().isEmpty()) {
             throw ApiErrors.badRequest("the applied object must have an apiVersion and a kind");
@@ -198,7 +202,7 @@ final class ApplyHandler {
         ObjectNode next = MetadataRules.prepareForUpdate(request, request.key(), old, authored);
         copyManagedFields(next, applied);
         KindNormalizer.normalize(request.kind(), next);
-        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old), List.of());
+        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old));
         return updateHandler
                 .persist(request, current, admitted.content())
                 .map(object -> new WriteResult(200, object, admitted.warnings()));

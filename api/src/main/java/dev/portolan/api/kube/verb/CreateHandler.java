@@ -123,7 +123,7 @@ final class CreateHandler {
         MetadataRules.prepareForCreate(request.kind(), object, UidGenerator.next(random), now);
         KindNormalizer.normalize(request.kind(), object);
         AdmittedObject admitted =
-                pipeline.admit(request, object, Optional.empty(), decoded.warnings());
+                pipeline.admit(request, object, Optional.empty());
         dynamicAdmission.validate(request, admitted.content(), Optional.empty());
         return new NewObject(admitted.content(), admitted.warnings(), parents);
     }

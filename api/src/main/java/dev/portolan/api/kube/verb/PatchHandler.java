@@ -1,5 +1,7 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.body.FieldValidation;
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -66,7 +68,12 @@ public final class PatchHandler {
 
     private static ObjectMutation parsePatch(ResourceRequest request, String mediaType) {
         ServedKind kind = request.requestedKind();
-        JsonNode patch = RequestBodyParser.parseJson(request.request());
+        List<String> duplicates = new ArrayList<>();
+        JsonNode patch = RequestBodyParser.parsePatch(request.request(), duplicates);
+        if (mediaType.equals(JSON_PATCH)) {
+            duplicates.replaceAll(message -> "json patch " + message);
+        }
+        FieldValidation.report(duplicates, request.request());
         return switch (mediaType) {
             case JSON_PATCH ->
                     new ObjectMutation(

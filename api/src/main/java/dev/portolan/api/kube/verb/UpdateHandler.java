@@ -111,7 +111,7 @@ final class UpdateHandler {
                 MetadataRules.prepareForUpdate(request, current.key(), current.content(), authored);
         KindNormalizer.normalize(request.kind(), next);
         AdmittedObject admitted =
-                pipeline.admit(request, next, Optional.of(current.content()), decoded.warnings());
+                pipeline.admit(request, next, Optional.of(current.content()));
         Document withManagedFields =
                 ManagedFieldsUpdater.recordUpdate(
                         request, Optional.of(current.content()), admitted.content(), now);

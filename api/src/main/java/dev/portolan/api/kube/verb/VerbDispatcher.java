@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.protocol.ResponseWarnings;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
@@ -66,7 +67,7 @@ public final class VerbDispatcher {
         this.namespaceDeleter = new NamespaceDeleter(store, access, clock);
         AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
-        this.translation = translations.create(store, dynamicAdmission.kinds(), this::handle);
+        this.translation = translations.create(store, dynamicAdmission.kinds(), request -> ResponseWarnings.collect(() -> handle(request)));
         this.copies = new OverriddenCopyCheck(authorizer, dynamic);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(

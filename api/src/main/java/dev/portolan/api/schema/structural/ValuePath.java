@@ -18,6 +18,13 @@ public record ValuePath(@Nullable ValuePath parent, Object step, boolean bracket
         return new ValuePath(this, index, true);
     }
 
+    /** Returns the path with its map keys as fields, as Kubernetes names an unknown field. */
+    public ValuePath withoutKeys() {
+        return parent == null
+                ? this
+                : new ValuePath(parent.withoutKeys(), step, step instanceof Integer);
+    }
+
     boolean isRoot() {
         return parent == null;
     }
