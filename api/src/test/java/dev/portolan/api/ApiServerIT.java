@@ -54,8 +54,8 @@ class ApiServerIT {
         for (String protectedPath :
                 new String[] {"/api", "/apis", CONFIG_MAPS, "/openapi/v3", "/nothing"}) {
             TestApiClient.Response response = client.get(protectedPath, Map.of());
-            assertThat(response.code()).as(protectedPath).isEqualTo(401);
-            assertThat(response.json().text("reason")).isEqualTo("Unauthorized");
+            assertThat(response.code()).as(protectedPath).isEqualTo(403);
+            assertThat(response.json().text("reason")).isEqualTo("Forbidden");
         }
         assertThat(client.get("/api", Map.of("Authorization", "Bearer guessed")).code())
                 .isEqualTo(401);
@@ -88,7 +88,7 @@ class ApiServerIT {
     void rejectsAnonymousRequestWithoutWaitingForBody() {
         for (HttpVersion version : new HttpVersion[] {HttpVersion.HTTP_1_1, HttpVersion.HTTP_2}) {
             try (TestApiClient anonymous = new TestApiClient(server, version)) {
-                assertThat(anonymous.postAnonymouslyWithoutSendingBody(CONFIG_MAPS)).isEqualTo(401);
+                assertThat(anonymous.postAnonymouslyWithoutSendingBody(CONFIG_MAPS)).isEqualTo(403);
             }
         }
     }
@@ -221,7 +221,7 @@ class ApiServerIT {
         TestApiClient.Response write = client.post(CONFIG_MAPS, configMap("more", ""));
         assertThat(write.code()).isEqualTo(503);
         assertThat(write.headers()).containsEntry("retry-after", "1");
-        assertThat(client.get("/readyz", Map.of()).code()).isEqualTo(503);
+        assertThat(client.get("/readyz", Map.of()).code()).isEqualTo(500);
     }
 
     @Test

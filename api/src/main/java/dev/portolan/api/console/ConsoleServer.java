@@ -1,5 +1,7 @@
 package dev.portolan.api.console;
 
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
@@ -111,6 +113,9 @@ public final class ConsoleServer implements AutoCloseable {
                     "Forbidden",
                     "the console's port serves only the reads of the console; use the port"
                             + " of the Kubernetes API");
+        }
+        if (request.caller().equals(UserIdentity.ANONYMOUS)) {
+            throw ApiErrors.unauthorized(); // The console then asks for a token.
         }
         return request;
     }

@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 final class HealthChecks {
     private static final String PING = "ping";
     private static final String CONTROLLERS = "controllers";
-    private static final String QUORUM = "quorum";
+    
+    /** Kubernetes' name for the check of the store, whichever backend that has. */
+    private static final String QUORUM = "etcd";
+
     private static final Map<String, List<String>> CHECKS =
             Map.of(
                     "/livez", List.of(PING, CONTROLLERS),
@@ -86,7 +89,7 @@ final class HealthChecks {
         }
         report.append(endpoint.substring(1)).append(passed ? " check passed\n" : " check failed\n");
         return ApiResponse.text(
-                passed ? 200 : 503,
+                passed ? 200 : 500,
                 passed && !request.query().containsKey("verbose") ? "ok" : report.toString());
     }
 

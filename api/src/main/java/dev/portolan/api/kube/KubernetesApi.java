@@ -133,7 +133,11 @@ public final class KubernetesApi {
     private ApiResponse route(ApiRequest request) {
         String path = request.path();
         if (request.caller().equals(UserIdentity.ANONYMOUS) && !ANONYMOUS_PATHS.contains(path)) {
-            throw ApiErrors.unauthorized();
+            throw new ApiException(
+                    403,
+                    "Forbidden",
+                    "forbidden: User \"system:anonymous\" cannot %s path \"%s\""
+                            .formatted(request.method().toLowerCase(Locale.ROOT), path));
         }
         for (NonResourceRoute route : routes) {
             if (path.startsWith(route.prefix())) {

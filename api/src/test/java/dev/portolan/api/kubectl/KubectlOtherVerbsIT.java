@@ -174,7 +174,7 @@ class KubectlOtherVerbsIT {
     @Test
     void healthEndpointsListTheirChecks(KubectlRunner kubectl) {
         assertThat(kubectl.run("get", "--raw", "/readyz?verbose").assertSuccess())
-                .isEqualTo("[+]ping ok\n[+]quorum ok\nreadyz check passed\n");
-        assertThat(kubectl.run("get", "--raw", "/readyz/quorum").assertSuccess()).isEqualTo("ok");
+                .isEqualTo("[+]ping ok\n[+]etcd ok\nreadyz check passed\n");
+        assertThat(kubectl.run("get", "--raw", "/readyz/etcd").assertSuccess()).isEqualTo("ok");
     }
 }
