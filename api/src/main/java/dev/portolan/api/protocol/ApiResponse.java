@@ -57,7 +57,11 @@ public sealed interface ApiResponse {
     }
 
     /** A stream of watch events that lasts until either side closes it. */
-    record Stream(String contentType, WatchEventSource source) implements ApiResponse {}
+    record Stream(List<Header> headers, WatchEventSource source) implements ApiResponse {
+        public Stream(WatchEventSource source, List<String> warnings) {
+            this(bytes(200, JSON, new byte[0]).withWarnings(warnings).headers(), source);
+        }
+    }
 
     /**
      * A stream of a member's pod, which is opened once flow control has admitted it.

@@ -99,13 +99,14 @@ class CrdServingIT {
                     api.send("DELETE", DEFINITION, "");
                 });
 
-        assertThat(events).containsExactly("ADDED a", "DELETED a", "ERROR Expired");
+        assertThat(events).containsExactly("ADDED a", "DELETED a");
         assertThat(api.get(WIDGETS).code()).isEqualTo(404);
     }
 
     @Test
     void aWatchEndsWhenTheSpecChangesButNotWhenALabelDoes() {
         defineWidgets();
+        String version = api.get(WIDGETS).json().text("metadata", "resourceVersion");
 
         List<String> events =
                 watchDuring(() -> {
@@ -123,7 +124,10 @@ class CrdServingIT {
                     create(WIDGETS, "after");
                 });
 
-        assertThat(events).containsExactly("ADDED before", "ERROR Expired");
+        assertThat(events).containsExactly("ADDED before");
+        assertThat(api.get(WIDGETS + "?watch=true&resourceVersion=" + version).text())
+                .contains("Expired")
+                .doesNotContain("\"after\"");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.protocol.ResponseWarnings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -43,29 +44,15 @@ final class CustomResourceRules {
         return kind.applied().isPresent() || isDefinition(kind);
     }
 
-    /** Runs a request, and adds the version's warnings to its response, also to an error. */
-    static ApiResponse serve(ResourceRequest request, Supplier<ApiResponse> handler) {
+    /** Checks the media type of a request, and adds the version's warnings to its response. */
+    static void begin(ResourceRequest request) {
         Optional<AppliedVersion> applied = request.kind().applied();
         if (applied.isPresent()
                 && request.request().contentType().startsWith(ProtobufBody.MEDIA_TYPE)
                 && !request.method().equals("GET")) {
             throw ApiErrors.unsupportedMediaType("application/json, application/yaml");
         }
-        if (applied.isEmpty() || applied.get().warnings().isEmpty()) {
-            return handler.get();
-        }
-        List<String> warnings = applied.get().warnings();
-        try {
-            ApiResponse response = handler.get();
-            if (response instanceof ApiResponse.Chunked list) {
-                return list.withWarnings(warnings);
-            }
-            return response instanceof ApiResponse.Buffered buffered
-                    ? buffered.withWarnings(warnings)
-                    : response;
-        } catch (ApiException e) {
-            return e.status().toResponse().withWarnings(warnings);
-        }
+        applied.ifPresent(version -> version.warnings().forEach(ResponseWarnings::add));
     }
 
     /**

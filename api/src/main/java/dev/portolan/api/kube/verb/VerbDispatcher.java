@@ -149,12 +149,8 @@ public final class VerbDispatcher {
         if (mayCreate(resourceRequest)) {
             translation.beforeCreate(resourceRequest.caller(), resourceRequest.namespace());
         }
-        return CustomResourceRules.serve(
-                resourceRequest,
-                () ->
-                        resourceRequest.name().isEmpty()
-                                ? handleCollection(resourceRequest)
-                                : handleObject(resourceRequest));
+        CustomResourceRules.begin(resourceRequest);
+        return resourceRequest.name().isEmpty() ? handleCollection(resourceRequest) : handleObject(resourceRequest);
     }
 
     /**

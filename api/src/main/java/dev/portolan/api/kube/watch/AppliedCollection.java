@@ -16,8 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The objects of an applied CustomResourceDefinition. Their watch expires when the definition
- * changes or goes, so that the client lists them again under the new schema.
+ * The objects of an applied CustomResourceDefinition. Their watch closes when the definition changes or goes. A watch from before a change expires, so that the client lists them again under the new schema.
  *
  * <p>One subscription covers both the objects and the definition. That keeps their order: a client
  * gets the deletion of every object before its watch ends.
@@ -42,15 +41,14 @@ record AppliedCollection(
                         .filter(stored -> stored.revision().equals(definitionRevision))
                         .isEmpty();
         if (changedBeforeStart) {
-            throw expired();
+            throw changed(StoreException.Reason.EXPIRED);
         }
         return store.watch(
                 List.of(type, CRDS), Namespace.NONE, from, new Filter(definition, listener));
     }
 
-    private StoreException expired() {
-        return new StoreException(
-                StoreException.Reason.EXPIRED,
+    private StoreException changed(StoreException.Reason reason) {
+        return new StoreException(reason,
                 "the CustomResourceDefinition " + type + " has changed: list, and watch again");
     }
 
@@ -70,6 +68,7 @@ record AppliedCollection(
                 return;
             }
             List<WatchEvent> selected = new ArrayList<>();
+            boolean isPast = false;
             for (int i = 0; i < events.size() && !ended; i++) {
                 ResourceKey key = events.get(i).object().key();
                 if (key.type().equals(type)
@@ -77,22 +76,22 @@ record AppliedCollection(
                     selected.add(events.get(i));
                 }
                 ended = key.equals(definition) && changesKind(events.get(i));
+                isPast = !events.get(i).revision().isAfter(definitionRevision);
             }
             if (!selected.isEmpty()) {
                 listener.onEvents(selected);
             }
             if (ended) {
-                listener.onClosed(expired());
+                listener.onClosed(changed(isPast ? StoreException.Reason.EXPIRED : StoreException.Reason.CLOSED));
             }
         }
 
         private boolean changesKind(WatchEvent event) {
             Document next = event.object().content();
-            return event.revision().isAfter(definitionRevision)
-                    && (event.type() != WatchEvent.Type.MODIFIED
-                            || event.previous()
-                                    .filter(old -> old.content().at("spec").equals(next.at("spec")))
-                                    .isEmpty());
+            return event.type() == WatchEvent.Type.DELETED
+                    || event.previous()
+                            .filter(old -> !old.content().at("spec").equals(next.at("spec")))
+                            .isPresent();
         }
 
         @Override

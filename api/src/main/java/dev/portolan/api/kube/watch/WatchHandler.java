@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.watch;
 
+import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiException;
@@ -68,7 +69,8 @@ public final class WatchHandler {
                                                 ? ReadConsistency.LINEARIZABLE
                                                 : ReadConsistency.LOCAL));
         return new ApiResponse.Stream(
-                ApiResponse.JSON, new WatchStream(source, clock, options, renderer, initial));
+                new WatchStream(source, clock, options, renderer, initial),
+ kind.applied().map(AppliedVersion::warnings).orElse(List.of()));
     }
 
     /**

@@ -162,7 +162,9 @@ final class WatchStream implements WatchEventSource {
         return switch (signal) {
             case WatchSignal.Changes(List<WatchEvent> events) -> sendAll(events, sink);
             case WatchSignal.StoreClosed(StoreException reason) -> {
-                sink.send(encoder.error(ApiErrors.fromStoreException(reason)));
+                if (reason.reason() != StoreException.Reason.CLOSED) {
+                    sink.send(encoder.error(ApiErrors.fromStoreException(reason)));
+                }
                 yield false;
             }
             case WatchSignal.ClientDisconnected ignored -> false;
