@@ -209,8 +209,7 @@ class ConversionWebhookTest {
                                             "eve",
                                             "POST",
                                             "/apis/convert.example.com/v2/namespaces/default/gadgets",
-                                            "{'metadata': {'name': 'a'}, 'spec': {'note':"
-                                                    + " 'priority'}}")
+                                            "{'apiVersion': 'convert.example.com/v2', 'kind': 'Gadget', 'metadata': {'name': 'a'}, 'spec': {'note': 'priority'}}")
                                     .text("message"))
                     .contains("PriorityClass high");
         }

@@ -253,7 +253,7 @@ class ApiControllersIT {
                                                 + "}}")
                                 .code())
                 .isEqualTo(201);
-        String uid = api.post(widgets, "{\"metadata\": {\"name\": \"w\"}}").json().uid();
+        String uid = api.post(widgets, "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\": {\"name\": \"w\"}}").json().uid();
         create(
                 "child",
                 owners(

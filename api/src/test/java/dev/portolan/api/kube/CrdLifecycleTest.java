@@ -38,6 +38,11 @@ class CrdLifecycleTest {
                 .formatted(group, plural, kind, schema);
     }
 
+    /** Returns a Widget with fields that are written in single quotes. */
+    static String widget(String version, String fields) {
+        return "{'apiVersion': 'example.com/%s', 'kind': 'Widget', %s}".formatted(version, fields).replace('\'', '"');
+    }
+
     private void define(String group, String plural, String kind) {
         var response = api.post(CRDS, crd(group, plural, kind, "{\"type\": \"string\"}"));
         assertThat(response.code()).as(response.text("message")).isEqualTo(201);
@@ -57,7 +62,7 @@ class CrdLifecycleTest {
 
         assertThat(conditions("widgets.example.com"))
                 .containsExactly("NamesAccepted=NoConflicts", "Established=InitialNamesAccepted");
-        assertThat(api.post(WIDGETS, "{\"metadata\": {\"name\": \"a\"}}").code()).isEqualTo(201);
+        assertThat(api.post(WIDGETS, widget("v1", "'metadata': {'name': 'a'}")).code()).isEqualTo(201);
         assertThat(api.get("/apis/example.com/v1").json().items("resources"))
                 .extracting(resource -> resource.path("name").asText())
                 .containsExactly("widgets");
@@ -82,8 +87,8 @@ class CrdLifecycleTest {
     @Test
     void deletesTheObjectsBeforeTheirDefinition() {
         define("example.com", "widgets", "Widget");
-        api.post(WIDGETS, "{\"metadata\": {\"name\": \"plain\"}}");
-        api.post(WIDGETS, "{\"metadata\": {\"name\": \"held\", \"finalizers\": [\"a.b/c\"]}}");
+        api.post(WIDGETS, widget("v1", "'metadata': {'name': 'plain'}"));
+        api.post(WIDGETS, widget("v1", "'metadata': {'name': 'held', 'finalizers': ['a.b/c']}"));
 
         api.delete(CRDS + "/widgets.example.com", "");
 
@@ -109,7 +114,7 @@ class CrdLifecycleTest {
                             });
                 });
 
-        api.expect(403, "root", "POST", WIDGETS, "{'metadata': {'name': 'late'}}");
+        api.expect(403, "root", "POST", WIDGETS, widget("v1", "'metadata': {'name': 'late'}"));
         api.store().beforeWrite(_ -> {});
 
         define("example.com", "widgets", "Widget");
@@ -140,7 +145,7 @@ class CrdLifecycleTest {
         define("example.com", "widgets", "Widget");
         String widgets = WIDGETS.replace("default", "shop");
         api.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
-        assertThat(api.post(widgets, "{\"metadata\": {\"name\": \"a\"}}").code()).isEqualTo(201);
+        assertThat(api.post(widgets, widget("v1", "'metadata': {'name': 'a'}")).code()).isEqualTo(201);
 
         api.delete("/api/v1/namespaces/shop", "");
 
@@ -211,11 +216,11 @@ class CrdLifecycleTest {
                      {"type": "object", "properties": {"new": {"type": "integer"}}}}}]}}
                 """);
         String inV2 = WIDGETS.replace("v1", "v2");
-        api.expect(201, "root", "POST", inV2, "{'metadata': {'name': 'a'}, 'new': 1}");
+        api.expect(201, "root", "POST", inV2, widget("v2", "'metadata': {'name': 'a'}, 'new': 1"));
 
         assertThat(api.expect(500, "root", "GET", WIDGETS + "/a", "").text("message"))
                 .contains("conversion webhook", "Service a/b", "portolan.dev/conversion-members");
-        api.expect(500, "root", "POST", WIDGETS, "{'metadata': {'name': 'b'}, 'old': 1}");
+        api.expect(500, "root", "POST", WIDGETS, widget("v1", "'metadata': {'name': 'b'}, 'old': 1"));
         assertThat(api.mergePatch(inV2 + "/a", "{\"new\": 3}").json().at("new").asInt())
                 .isEqualTo(3);
     }

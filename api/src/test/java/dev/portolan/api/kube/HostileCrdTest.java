@@ -1,5 +1,6 @@
 package dev.portolan.api.kube;
 
+import static dev.portolan.api.kube.CrdLifecycleTest.widget;
 import static dev.portolan.api.kube.CrdLifecycleTest.CRDS;
 import static dev.portolan.api.kube.CrdLifecycleTest.WIDGETS;
 import static dev.portolan.api.kube.CrdLifecycleTest.crd;
@@ -33,7 +34,7 @@ class HostileCrdTest {
     private Response create(String schemaOfSpec, String spec) {
         Response defined = define(schemaOfSpec);
         assertThat(defined.code()).as(defined.text("message")).isEqualTo(201);
-        return api.post(WIDGETS, "{\"metadata\": {\"name\": \"a\"}, \"spec\": " + spec + "}");
+        return api.post(WIDGETS, widget("v1", "'metadata': {'name': 'a'}, 'spec': " + spec));
     }
 
     private static String listOf(int count, String item) {

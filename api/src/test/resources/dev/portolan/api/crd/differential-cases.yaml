@@ -420,6 +420,11 @@ stories:
       - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 2}}}
       - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
       - {do: GET $v1/d}
+      - {do: POST $v1, body: {kind: Kscalables, metadata: {name: e}}}
+      - {do: POST $v1, body: {apiVersion: $GROUP/v1, metadata: {name: e}}}
+      - {do: PUT $v1/d, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: PUT $v1/d/status, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: PUT $v1/d/scale, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 1}}}
       - {do: PATCH $v1/d, body: {spec: {count: 10, other: 1}}}
       - {do: "PATCH $v1/d?fieldValidation=Strict", body: {spec: {other: 1}}}
       - {do: DELETE $v1/b}
@@ -496,7 +501,7 @@ stories:
       - {do: GET $ALL/rivals.$GROUP, until: NotAccepted}
       - {do: GET /apis/$GROUP/v1/rivals}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kdoomeds, metadata: {name: held, finalizers: [example.com/hold]}}}
-      - {do: DELETE $CRD, compare: /metadata/finalizers}
+      - {do: DELETE $CRD, compare: /metadata}
       - {do: GET $v1/held, until: deletionTimestamp}
       - {do: GET $CRD, until: InstanceDeletionInProgress, compare: /status}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kdoomeds, metadata: {name: late}}}

@@ -70,6 +70,10 @@ final class AdmissionPipeline {
     static ObjectNode parse(ResourceRequest request) {
         List<String> duplicates = new ArrayList<>();
         ObjectNode body = RequestBodyParser.parseObject(request.request(), duplicates);
+        if (request.kind().applied().isPresent()
+                && (body.path("apiVersion").asText("").isEmpty() || body.path("kind").asText("").isEmpty())) {
+            throw ApiErrors.badRequest("a custom object must have an apiVersion and a kind");
+        }
         if (!duplicates.isEmpty()) {
             // A strict error names the unknown fields too.
             List<String> unknown =

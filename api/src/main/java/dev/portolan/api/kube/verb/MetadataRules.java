@@ -218,8 +218,10 @@ final class MetadataRules {
             ObjectNode metadata = root.withObject("/metadata");
             if (!metadata.has("deletionTimestamp")) {
                 metadata.put("deletionTimestamp", formatTime(now));
-                metadata.put("deletionGracePeriodSeconds", 0);
-                metadata.put("generation", metadata.path("generation").asLong(0) + 1);
+                if (!object.apiVersion().equals("apiextensions.k8s.io/v1")) {
+                    metadata.put("deletionGracePeriodSeconds", 0);
+                    metadata.put("generation", metadata.path("generation").asLong(0) + 1);
+                }
             }
             metadata.putArray("finalizers");
             finalizers.forEach(((ArrayNode) metadata.get("finalizers"))::add);

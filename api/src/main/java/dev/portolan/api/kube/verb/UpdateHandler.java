@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.protocol.StatusCause;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -78,8 +79,12 @@ final class UpdateHandler {
             ObjectNode desired = mutation.change().apply(request.conversion().toRequested(served));
             MetadataRules.reconcileWithPath(request, request.name(), desired);
             String expectedVersion = desired.path("metadata").path("resourceVersion").asText();
-            if (!expectedVersion.isEmpty()
-                    && !expectedVersion.equals(current.revision().toString())) {
+            if (expectedVersion.isEmpty() && !request.isScale() && CustomResourceRules.governs(request.kind())) {
+                throw request.invalid(
+                        request.name(),
+                        StatusCause.invalid("metadata.resourceVersion", "0: must be specified for an update"));
+            }
+            if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
                 if (attempt == 0) {
                     // The local copy may be stale. Retry with a linearizable read.
                     continue;
