@@ -376,6 +376,14 @@ stories:
               - {name: Flag, type: boolean, jsonPath: .spec.none}
               - {name: Ready, type: string, jsonPath: '.status.checks[?(@.type=="Ready")].status'}
               - {name: Other, type: string, jsonPath: '.status.checks[?(@.type!="Ready")].type'}
+              - {name: Last, type: string, jsonPath: ".status.checks[-1:].type"}
+              - {name: Beyond, type: string, jsonPath: ".spec.tags[0:5]"}
+              - {name: Union, type: string, jsonPath: ".spec['none','color']"}
+              - {name: Deep, type: string, jsonPath: .status..type}
+              - {name: Exists, type: string, jsonPath: ".status.checks[?(@.status)].type"}
+              - {name: Before, type: string, jsonPath: '.status.checks[?(@.type < "P")].type'}
+              - {name: Broken, type: string, jsonPath: ".spec[?("}
+              - {name: Lost, type: string, jsonPath: .spec.color}
             schema:
               openAPIV3Schema:
                 type: object

@@ -24,6 +24,12 @@ public final class AppliedColumns {
         for (JsonNode column : declared) {
             String type = column.path("type").asText();
             String path = column.path("jsonPath").asText();
+            JsonPath parsed;
+            try {
+                parsed = JsonPath.parse(path);
+            } catch (IllegalArgumentException e) {
+                break; // Kubernetes accepts any path, and serves the columns before a malformed one.
+            }
             String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
                     new PrinterColumn(
@@ -32,7 +38,7 @@ public final class AppliedColumns {
                             column.path("format").asText(),
                             column.path("priority").asInt(),
                             column.path("description").asText(fallback),
-                            cells(path, type)));
+                            (object, now) -> parsed.first(object.node()).map(value -> cell(value, type, now)).orElse(NullNode.getInstance())));
         }
         if (declared.isEmpty()) {
             PrinterColumn age = TableCells.AGE;
@@ -43,18 +49,7 @@ public final class AppliedColumns {
         return columns;
     }
 
-    private static PrinterColumn.CellFunction cells(String text, String type) {
-        try {
-            JsonPath path = JsonPath.parse(text);
-            return (object, now) ->
-                    path.first(object.node())
-                            .map(value -> cell(value, type, now))
-                            .orElse(NullNode.getInstance());
-        } catch (IllegalArgumentException e) {
-            // Kubernetes accepts any path. One that we cannot read must not keep the kind unserved.
-            return (_, _) -> TextNode.valueOf("<unsupported JSONPath>");
-        }
-    }
+    
 
     /** Text is shortened, because each of many columns could repeat the whole object. */
     private static JsonNode cell(JsonNode value, String type, Instant now) {

@@ -1,5 +1,6 @@
 package dev.portolan.api.schema.column;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +33,10 @@ class JsonPathTest {
                 ".a.c\\.d | [\"dotted\"]",
                 ".list[?(@.type==\"Ready\")].status | [\"True\"]",
                 ".list[*].status | [\"True\", \"False\"]",
+                ".a.b[0,0,2] | [1, 3]",
+                ".a.b[::2] | [1, 3]",
+                ".a.b[?(@>=2)] | [2, 3]",
+                "..status | [\"True\", \"False\"]",
                 ".n | []",
                 ".a.nothing.more | []",
             })
@@ -40,9 +45,9 @@ class JsonPathTest {
         assertThat(JsonPath.parse(path).all(object).toString()).isEqualTo(expected);
     }
 
-    @Test
-    void rejectsUnsupportedSyntax() {
-        assertThatThrownBy(() -> JsonPath.parse(".a[?(@.b>1)]"))
-                .hasMessage("JSONPath \".a[?(@.b>1)]\": cannot read \"[?(@.b>1)]\"");
+    @ParameterizedTest
+    @ValueSource(strings = {".a[?(", ".a[b]", ".a[0:1:0]", "..a..b"})
+    void rejectsMalformedAndCostlyPaths(String path) {
+        assertThatThrownBy(() -> JsonPath.parse(path)).isInstanceOf(IllegalArgumentException.class);
     }
 }
