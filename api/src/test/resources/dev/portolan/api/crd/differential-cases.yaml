@@ -165,6 +165,7 @@ schemasOfSpec:
   - {type: string, anyOf: [{x-kubernetes-validations: [{rule: "true"}]}]}
   - {type: string, pattern: "("}
   - {type: string, pattern: "(?=a)"}
+  - {type: string, pattern: "(?i)^[а-яé]\\pL$", default: Жa}
   - {type: string, pattern: "^(?P<name>[[:alpha:]]+)\\z"}
   - {type: string, not: {pattern: "a{2000}"}}
   - {type: string, default: 1}

@@ -32,12 +32,16 @@ public final class BoundedRegex {
                     "\\\\Q.*?(?:\\\\E|\\z)|\\\\[pPx]\\{\\w*}|\\\\.|\\[\\^?]?(?:\\[:\\^?[a-z]+:]|\\\\.|[^]\\\\])*+]|\\(\\?[a-zA-Z-]*\\)|\\{(\\d{1,9})(?:,(\\d{0,9}))?}|.",
                     java.util.regex.Pattern.DOTALL);
 
-    /** RE2/J never finishes folding the case of some characters beyond ASCII. */
     private static final java.util.regex.Pattern FOLDS_CASE =
             java.util.regex.Pattern.compile("\\(\\?[a-zA-Z]*i");
 
-    private static final java.util.regex.Pattern NON_ASCII =
-            java.util.regex.Pattern.compile("[^\\x00-\\x7f]|\\\\(x\\{|[pP])");
+    /** RE2/J never finishes folding the case of some characters from U+1000 on. */
+    private static final java.util.regex.Pattern UNFOLDABLE =
+            java.util.regex.Pattern.compile("[^\\x00-\\x{fff}]|\\\\x\\{0*+\\w{4}");
+
+    /** A range that ends beyond ASCII is folded one character at a time. */
+    private static final java.util.regex.Pattern CLASS_OR_WIDE_RANGE =
+            java.util.regex.Pattern.compile("\\\\[pP]|-(?:\\\\?[^\\x00-\\x7f]|\\\\x\\{)");
 
     private static final Cache<String, BoundedRegex> COMPILED =
             CacheBuilder.newBuilder()
@@ -53,13 +57,12 @@ public final class BoundedRegex {
 
     private BoundedRegex(String text) {
         instructions = estimateInstructions(text);
-        size =
-                instructions
-                        + INSTRUCTIONS_PER_UNICODE_CLASS
-                                * (int) UNICODE_CLASS.matcher(text).results().count();
+        boolean foldsCase = FOLDS_CASE.matcher(text).find();
+        long tables = (foldsCase ? CLASS_OR_WIDE_RANGE : UNICODE_CLASS).matcher(text).results().count();
+        size = instructions + INSTRUCTIONS_PER_UNICODE_CLASS * (int) tables;
         checkSize(size, 0);
-        if (FOLDS_CASE.matcher(text).find() && NON_ASCII.matcher(text).find()) {
-            throw new CelException("error parsing regexp: (?i) is supported for ASCII only");
+        if (foldsCase && UNFOLDABLE.matcher(text).find()) {
+            throw new CelException("error parsing regexp: (?i) is supported only below U+1000");
         }
         try {
             pattern = Pattern.compile(text);

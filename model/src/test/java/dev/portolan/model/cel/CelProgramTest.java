@@ -1,5 +1,6 @@
 package dev.portolan.model.cel;
 
+import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -142,6 +143,13 @@ final class CelProgramTest {
     void refusesAHostileRegularExpression(String regex) {
         assertThatThrownBy(() -> BoundedRegex.compile(regex, budget))
                 .hasMessageStartingWith("error parsing regexp");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void foldsTheCaseOfEveryAllowedCharacter() {
+        assertThat(BoundedRegex.compile("(?i)^é[\\x{80}-\\x{fff}]\\p{Lu}в$", budget).isFoundIn("ÉЖжВ", budget)).isTrue();
+        assertThat(BoundedRegex.compile("(?i)^в$", budget).isFoundIn("\u1c81", budget)).isFalse();
     }
 
     @Test
