@@ -1,5 +1,11 @@
 package dev.portolan.api;
 
+import dev.portolan.model.resource.Document;
+import java.net.URI;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jwt.SignedJWT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -59,6 +65,21 @@ class ApiServerIT {
         }
         assertThat(client.get("/api", Map.of("Authorization", "Bearer guessed")).code())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void aTokenVerifiesWithTheDiscoveredKey() throws Exception {
+        String accounts = "/api/v1/namespaces/default/serviceaccounts";
+        client.post(accounts, "{\"metadata\": {\"name\": \"oidc\"}}");
+        SignedJWT token = SignedJWT.parse(client.post(accounts + "/oidc/token", "{}").json().text("status", "token"));
+
+        Document issuer = client.get("/.well-known/openid-configuration").json();
+        JWKSet keys = JWKSet.parse(client.get(URI.create(issuer.text("jwks_uri")).getPath()).json().toJson());
+
+        assertThat(issuer.text("issuer")).isEqualTo(token.getJWTClaimsSet().getIssuer());
+        assertThat(keys.containsNonPublicKeys()).isFalse();
+        RSAKey key = keys.getKeyByKeyId(token.getHeader().getKeyID()).toRSAKey();
+        assertThat(token.verify(new RSASSAVerifier(key))).isTrue();
     }
 
     @Test

@@ -1,5 +1,11 @@
 package dev.portolan.api.security;
 
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.google.common.cache.LoadingCache;
+import com.google.common.cache.CacheLoader;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
@@ -60,8 +66,10 @@ public final class ServiceAccountTokens {
             Map.of("Secret", ResourceType.SECRETS, "Pod", ResourceType.PODS);
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceAccountTokens.class);
-    private static final JWSHeader HEADER = new JWSHeader(JWSAlgorithm.HS256);
-    private static final String TOKEN_PREFIX = HEADER.toBase64URL() + ".";
+    
+    /** The start of an encoded JSON header. */
+    private static final String TOKEN_PREFIX = "eyJ";
+
     private static final long MAX_CACHED_BYTES = 4 << 20;
     private static final String OBJECTS_CLAIM = "kubernetes.io";
 
@@ -82,6 +90,9 @@ public final class ServiceAccountTokens {
                     .maximumWeight(MAX_CACHED_BYTES)
                     .weigher((HashCode _, Signed token) -> (int) token.claims().treeBytes())
                     .build();
+
+    private final LoadingCache<TlsIdentity, TokenSigningKey> keys =
+            CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(4).build(CacheLoader.from(TokenSigningKey::of));
 
     private record Signed(Document claims, TlsIdentity signer) {}
 
@@ -134,9 +145,10 @@ public final class ServiceAccountTokens {
                         objects.putObject(claimOf(object.key().type()))
                                 .put("name", object.key().name())
                                 .put("uid", object.content().uid()));
-        var token = new JWSObject(HEADER, new Payload(claims.toString()));
+        TokenSigningKey key = keys.getUnchecked(signer());
+        var token = new JWSObject(key.header(), new Payload(claims.toString()));
         try {
-            token.sign(new MACSigner(keyOf(signer())));
+            token.sign(new RSASSASigner(key.jwk()));
         } catch (JOSEException e) {
             throw new IllegalStateException("cannot sign a ServiceAccount token", e);
         }
@@ -154,16 +166,10 @@ public final class ServiceAccountTokens {
         return isAhead ? trusted.getLast() : trusted.getFirst();
     }
 
-    private static byte[] keyOf(TlsIdentity authority) {
-        // The encoding of an EC key has optional parts, which may differ between a new and a loaded
-        // key.
-        byte[] secret =
-                authority.key() instanceof ECPrivateKey ec
-                        ? ec.getS().toByteArray()
-                        : authority.key().getEncoded();
-        return Hashing.hmacSha256(secret)
-                .hashString("service-account-tokens", StandardCharsets.UTF_8)
-                .asBytes();
+    /** Returns the public keys of all valid tokens, as a JWK Set (RFC 7517). */
+    public String publicKeys() {
+        return new JWKSet(authority.trusted().stream().<JWK>map(signer -> keys.getUnchecked(signer).jwk()).toList())
+                .toString(/* publicKeysOnly= */ true);
     }
 
     /**
@@ -250,11 +256,15 @@ public final class ServiceAccountTokens {
                 .map(Signed::claims);
     }
 
-    private static Optional<Signed> verifySignature(String token, List<TlsIdentity> signers) {
+    private Optional<Signed> verifySignature(String token, List<TlsIdentity> signers) {
         try {
-            JWSObject parsed = JWSObject.parse(token);
             for (TlsIdentity signer : signers) {
-                if (parsed.verify(new MACVerifier(keyOf(signer)))) {
+                TokenSigningKey key = keys.getUnchecked(signer);
+                if (!token.startsWith(key.header().toBase64URL() + ".")) {
+                    continue;
+                }
+                JWSObject parsed = JWSObject.parse(token);
+                if (parsed.verify(new RSASSAVerifier(key.jwk()))) {
                     return Optional.of(
                             new Signed(Document.parse(parsed.getPayload().toBytes()), signer));
                 }
