@@ -1,15 +1,9 @@
 package dev.portolan.api;
 
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import dev.portolan.api.security.ServiceAccountTokens;
-import dev.portolan.api.protocol.ResponseJson;
-import dev.portolan.api.protocol.NonResourceRoute;
-import dev.portolan.api.protocol.ApiResponse;
-import dev.portolan.api.listener.ServingEndpoint;
-import com.google.common.net.HostAndPort;
-import com.google.common.collect.Iterables;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
+import com.google.common.net.HostAndPort;
+
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.crd.CrdReconciler;
@@ -23,8 +17,13 @@ import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.listener.HttpsListener;
+import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.NonResourceRoute;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.ServiceAccountTokens;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.Leadership;
@@ -40,9 +39,11 @@ import io.vertx.core.http.HttpServerResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -153,23 +154,43 @@ public final class ApiServer implements AutoCloseable {
                 listener, api, ControllerRuntime.start(ports, List.of(crds.controller())));
     }
 
-    /** Adds the OIDC discovery of ServiceAccount tokens, which every authenticated user may read. */
+    /**
+     * Adds the OIDC discovery of ServiceAccount tokens, which every authenticated user may read.
+     */
     private static List<NonResourceRoute> withIssuerDiscovery(ApiServerOptions options) {
         ServingEndpoint endpoint = options.endpoint();
         List<NonResourceRoute> routes = new ArrayList<>(options.routes());
-        endpoint.security().authenticator().serviceAccounts().ifPresent(tokens -> {
-            String keysPath = "/openid/v1/jwks";
-            String host = Iterables.getFirst(endpoint.serverNames(), endpoint.host());
-            ObjectNode issuer =
-                    ResponseJson.newObject()
-                            .put("issuer", ServiceAccountTokens.API_AUDIENCE)
-                            .put("jwks_uri", "https://" + HostAndPort.fromParts(host, endpoint.port()) + keysPath);
-            issuer.putArray("response_types_supported").add("id_token");
-            issuer.putArray("subject_types_supported").add("public");
-            issuer.putArray("id_token_signing_alg_values_supported").add("RS256");
-            routes.add(NonResourceRoute.query("/.well-known/openid-configuration", _ -> ApiResponse.json(200, issuer)));
-            routes.add(NonResourceRoute.query(keysPath, _ -> ApiResponse.bytes(200, "application/jwk-set+json", tokens.publicKeys().getBytes(StandardCharsets.UTF_8))));
-        });
+        endpoint.security()
+                .authenticator()
+                .serviceAccounts()
+                .ifPresent(tokens -> {
+                    String keysPath = "/openid/v1/jwks";
+                    String host = Iterables.getFirst(endpoint.serverNames(), endpoint.host());
+                    ObjectNode issuer =
+                            ResponseJson.newObject()
+                                    .put("issuer", ServiceAccountTokens.API_AUDIENCE)
+                                    .put(
+                                            "jwks_uri",
+                                            "https://"
+                                                    + HostAndPort.fromParts(host, endpoint.port())
+                                                    + keysPath);
+                    issuer.putArray("response_types_supported").add("id_token");
+                    issuer.putArray("subject_types_supported").add("public");
+                    issuer.putArray("id_token_signing_alg_values_supported").add("RS256");
+                    routes.add(
+                            NonResourceRoute.query(
+                                    "/.well-known/openid-configuration",
+                                    _ -> ApiResponse.json(200, issuer)));
+                    routes.add(
+                            NonResourceRoute.query(
+                                    keysPath,
+                                    _ ->
+                                            ApiResponse.bytes(
+                                                    200,
+                                                    "application/jwk-set+json",
+                                                    tokens.publicKeys()
+                                                            .getBytes(StandardCharsets.UTF_8))));
+                });
         return routes;
     }
 

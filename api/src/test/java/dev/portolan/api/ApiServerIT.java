@@ -1,14 +1,14 @@
 package dev.portolan.api;
 
-import dev.portolan.model.resource.Document;
-import java.net.URI;
-import com.nimbusds.jose.crypto.RSASSAVerifier;
-import com.nimbusds.jose.jwk.RSAKey;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jwt.SignedJWT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jwt.SignedJWT;
+
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.http.HttpMethod;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 
@@ -71,10 +72,14 @@ class ApiServerIT {
     void aTokenVerifiesWithTheDiscoveredKey() throws Exception {
         String accounts = "/api/v1/namespaces/default/serviceaccounts";
         client.post(accounts, "{\"metadata\": {\"name\": \"oidc\"}}");
-        SignedJWT token = SignedJWT.parse(client.post(accounts + "/oidc/token", "{}").json().text("status", "token"));
+        SignedJWT token =
+                SignedJWT.parse(
+                        client.post(accounts + "/oidc/token", "{}").json().text("status", "token"));
 
         Document issuer = client.get("/.well-known/openid-configuration").json();
-        JWKSet keys = JWKSet.parse(client.get(URI.create(issuer.text("jwks_uri")).getPath()).json().toJson());
+        JWKSet keys =
+                JWKSet.parse(
+                        client.get(URI.create(issuer.text("jwks_uri")).getPath()).json().toJson());
 
         assertThat(issuer.text("issuer")).isEqualTo(token.getJWTClaimsSet().getIssuer());
         assertThat(keys.containsNonPublicKeys()).isFalse();

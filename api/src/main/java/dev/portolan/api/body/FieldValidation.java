@@ -26,7 +26,8 @@ public final class FieldValidation {
             case "Strict" -> {
                 String message = "strict decoding error: " + String.join(", ", findings);
                 throw RequestBodyParser.mediaType(request).endsWith("-patch+json")
-                        ? ApiErrors.invalid("", "", "", List.of(StatusCause.invalid("patch", message)))
+                        ? ApiErrors.invalid(
+                                "", "", "", List.of(StatusCause.invalid("patch", message)))
                         : ApiErrors.badRequest(message);
             }
             case "Warn" -> findings.forEach(ResponseWarnings::add);

@@ -1,7 +1,5 @@
 package dev.portolan.api.body;
 
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,10 +9,12 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.schema.BoundedParser;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** The parser of request bodies in JSON, YAML or Kubernetes protobuf. */
 public final class RequestBodyParser {
@@ -24,7 +24,8 @@ public final class RequestBodyParser {
     private RequestBodyParser() {}
 
     /**
-     * Parses the body as one object, according to its content type. {@link FieldValidation} decides on repeated fields, of which the last wins.
+     * Parses the body as one object, according to its content type. {@link FieldValidation} decides
+     * on repeated fields, of which the last wins.
      *
      * @throws ApiException 400 if it is malformed, 415 for an unsupported content type
      */
@@ -35,7 +36,9 @@ public final class RequestBodyParser {
         return object;
     }
 
-    /** Like {@link #parseObject(ApiRequest)}, but only collects a message for each repeated field. */
+    /**
+     * Like {@link #parseObject(ApiRequest)}, but only collects a message for each repeated field.
+     */
     public static ObjectNode parseObject(ApiRequest request, List<String> duplicates) {
         return switch (mediaType(request)) {
             case "", "application/json" -> requireObject(parseJson(request, duplicates));

@@ -1,12 +1,12 @@
 package dev.portolan.api.console;
 
-import dev.portolan.api.security.UserIdentity;
-import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.listener.ServingEndpoint;
+import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
+import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.Vertx;
 

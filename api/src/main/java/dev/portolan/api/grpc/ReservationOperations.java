@@ -144,7 +144,8 @@ final class ReservationOperations {
             throw new RpcException(
                     RpcException.Reason.NOT_FOUND, "there is no reservation for " + key);
         }
-        ObjectNode options = Json.mapper().createObjectNode().put("propagationPolicy", "Background");
+        ObjectNode options =
+                Json.mapper().createObjectNode().put("propagationPolicy", "Background");
         options.putObject("preconditions")
                 .put("resourceVersion", stored.orElseThrow().revision().toString());
         var delete =

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 final class HealthChecks {
     private static final String PING = "ping";
     private static final String CONTROLLERS = "controllers";
-    
+
     /** Kubernetes' name for the check of the store, whichever backend that has. */
     private static final String QUORUM = "etcd";
 

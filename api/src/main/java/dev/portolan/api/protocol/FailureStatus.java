@@ -27,7 +27,8 @@ public record FailureStatus(
         String message,
         Subject subject,
         List<StatusCause> causes,
-        OptionalInt retryAfterSeconds, String continueToken)
+        OptionalInt retryAfterSeconds,
+        String continueToken)
         implements FailureStatusBuilder.With {
     /**
      * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural

@@ -1,7 +1,5 @@
 package dev.portolan.api.query;
 
-import java.util.Optional;
-import java.time.Instant;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.resource.Namespace;
@@ -10,8 +8,10 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The {@code continue} token of a paginated list, opaque to clients.
@@ -40,7 +40,10 @@ public record ContinueToken(Revision revision, Instant issued, Namespace namespa
                             .split("/", -1);
             if (parts.length == 5 && parts[0].equals(FORMAT_VERSION)) {
                 return new ContinueToken(
-                        Revision.parse(parts[1]), Instant.ofEpochMilli(Long.parseLong(parts[2])), Namespace.of(parts[3]), parts[4]);
+                        Revision.parse(parts[1]),
+                        Instant.ofEpochMilli(Long.parseLong(parts[2])),
+                        Namespace.of(parts[3]),
+                        parts[4]);
             }
         } catch (IllegalArgumentException e) {
             throw invalidToken();
@@ -82,7 +85,13 @@ public record ContinueToken(Revision revision, Instant issued, Namespace namespa
     @Override
     public String toString() {
         String plain =
-                String.join("/", FORMAT_VERSION, revision.toString(), Long.toString(issued.toEpochMilli()), namespace.name(), name);
+                String.join(
+                        "/",
+                        FORMAT_VERSION,
+                        revision.toString(),
+                        Long.toString(issued.toEpochMilli()),
+                        namespace.name(),
+                        name);
         return Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(plain.getBytes(StandardCharsets.UTF_8));

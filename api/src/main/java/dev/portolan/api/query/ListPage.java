@@ -1,6 +1,5 @@
 package dev.portolan.api.query;
 
-import java.time.Instant;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
@@ -8,6 +7,7 @@ import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,8 @@ public record ListPage(
             ResourceList collection,
             ListSelector selector,
             Optional<ContinueToken> after,
-            int limit, Instant now) {
+            int limit,
+            Instant now) {
         List<StoredObject> items = new ArrayList<>();
         List<StoredObject> candidates = collection.items();
         for (int i = after.map(token -> token.firstIndexIn(candidates)).orElse(0);
@@ -60,7 +61,8 @@ public record ListPage(
                         collection.revision(),
                         items,
                         Optional.of(
-                                ContinueToken.after(items.getLast().key(), collection.revision(), now)),
+                                ContinueToken.after(
+                                        items.getLast().key(), collection.revision(), now)),
                         remaining);
             }
             items.add(object);

@@ -1,19 +1,19 @@
 package dev.portolan.api.query;
 
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.ApiErrors;
-import java.time.InstantSource;
-import java.time.Instant;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
+import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.resource.ResourceList;
+import dev.portolan.model.resource.StoreException;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,7 +101,9 @@ public final class PagedLists {
     private static ApiException expired(ContinueToken token) {
         return new ApiException(
                 ApiErrors.expired(
-                                "The provided continue parameter is too old to display a consistent list result. Start a new list, or get the rest as it is now with the continue token in this response.")
+                                "The provided continue parameter is too old to display a consistent"
+                                    + " list result. Start a new list, or get the rest as it is now"
+                                    + " with the continue token in this response.")
                         .withContinueToken(token.successor().toString()));
     }
 }

@@ -68,8 +68,8 @@ public final class BoundedParser {
     }
 
     /**
-     * Like {@link #parseJson(byte[])}, but the last value of a repeated field wins, and a message is
-     * added to {@code duplicates}.
+     * Like {@link #parseJson(byte[])}, but the last value of a repeated field wins, and a message
+     * is added to {@code duplicates}.
      */
     public static JsonNode parseJson(byte[] text, @Nullable List<String> duplicates)
             throws IOException {
@@ -91,7 +91,8 @@ public final class BoundedParser {
      * @param duplicates as for JSON; null refuses repeated fields
      * @throws IOException if the text is malformed, exceeds a limit or contains an alias
      */
-    public static List<JsonNode> parseYaml(byte[] text, @Nullable List<String> duplicates) throws IOException {
+    public static List<JsonNode> parseYaml(byte[] text, @Nullable List<String> duplicates)
+            throws IOException {
         int lineLength = 0;
         for (byte character : text) {
             lineLength = character == '\n' ? 0 : lineLength + 1;
@@ -165,21 +166,22 @@ public final class BoundedParser {
     private void onDuplicate(JsonStreamContext context) throws JsonParseException {
         String byLine =
                 "line %d: key \"%s\" already set in map"
-                        .formatted(parser.currentTokenLocation().getLineNr(), MessageText.abbreviate(context.getCurrentName()));
+                        .formatted(
+                                parser.currentTokenLocation().getLineNr(),
+                                MessageText.abbreviate(context.getCurrentName()));
         if (duplicates == null || duplicates.size() == SchemaValidator.MAX_PROBLEMS) {
             throw new JsonParseException(parser, byLine);
         }
         String path = "";
-        for (JsonStreamContext level = context;
-                !level.inRoot();
-                level = level.getParent()) {
+        for (JsonStreamContext level = context; !level.inRoot(); level = level.getParent()) {
             path =
                     (level.inArray()
                                     ? "[" + level.getCurrentIndex() + "]"
                                     : "." + level.getCurrentName())
                             + path;
         }
-        String byPath = "duplicate field \"" + MessageText.abbreviate(path.replaceFirst("^\\.", "")) + "\"";
+        String byPath =
+                "duplicate field \"" + MessageText.abbreviate(path.replaceFirst("^\\.", "")) + "\"";
         duplicates.add(parser instanceof YAMLParser ? byLine : byPath);
     }
 

@@ -142,7 +142,9 @@ public record ServedKind(
     /** Returns true for a custom object without the replica count of its {@code scale}. */
     public boolean lacksReplicas(Document object) {
         return applied.isPresent()
-                && !object.node().at(scale.orElseThrow().specReplicas().replace('.', '/')).isNumber();
+                && !object.node()
+                        .at(scale.orElseThrow().specReplicas().replace('.', '/'))
+                        .isNumber();
     }
 
     public Optional<ConversionWebhook> conversionWebhook() {

@@ -1,24 +1,20 @@
 package dev.portolan.api.security;
 
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.crypto.RSASSAVerifier;
-import com.nimbusds.jose.crypto.RSASSASigner;
-import com.google.common.cache.LoadingCache;
-import com.google.common.cache.CacheLoader;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
-import com.nimbusds.jose.crypto.MACSigner;
-import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
 
 import dev.portolan.model.control.NodeCertificates;
 import dev.portolan.model.net.TlsIdentity;
@@ -37,7 +33,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
-import java.security.interfaces.ECPrivateKey;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +61,7 @@ public final class ServiceAccountTokens {
             Map.of("Secret", ResourceType.SECRETS, "Pod", ResourceType.PODS);
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceAccountTokens.class);
-    
+
     /** The start of an encoded JSON header. */
     private static final String TOKEN_PREFIX = "eyJ";
 
@@ -92,7 +87,10 @@ public final class ServiceAccountTokens {
                     .build();
 
     private final LoadingCache<TlsIdentity, TokenSigningKey> keys =
-            CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(4).build(CacheLoader.from(TokenSigningKey::of));
+            CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumSize(4)
+                    .build(CacheLoader.from(TokenSigningKey::of));
 
     private record Signed(Document claims, TlsIdentity signer) {}
 
@@ -168,7 +166,10 @@ public final class ServiceAccountTokens {
 
     /** Returns the public keys of all valid tokens, as a JWK Set (RFC 7517). */
     public String publicKeys() {
-        return new JWKSet(authority.trusted().stream().<JWK>map(signer -> keys.getUnchecked(signer).jwk()).toList())
+        return new JWKSet(
+                        authority.trusted().stream()
+                                .<JWK>map(signer -> keys.getUnchecked(signer).jwk())
+                                .toList())
                 .toString(/* publicKeysOnly= */ true);
     }
 

@@ -209,7 +209,9 @@ class ConversionWebhookTest {
                                             "eve",
                                             "POST",
                                             "/apis/convert.example.com/v2/namespaces/default/gadgets",
-                                            "{'apiVersion': 'convert.example.com/v2', 'kind': 'Gadget', 'metadata': {'name': 'a'}, 'spec': {'note': 'priority'}}")
+                                            "{'apiVersion': 'convert.example.com/v2', 'kind':"
+                                                + " 'Gadget', 'metadata': {'name': 'a'}, 'spec':"
+                                                + " {'note': 'priority'}}")
                                     .text("message"))
                     .contains("PriorityClass high");
         }

@@ -1,6 +1,5 @@
 package dev.portolan.api.crd;
 
-import java.util.stream.Stream;
 import static dev.portolan.api.crd.ComparedServers.CRDS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Sends the requests of {@code differential-cases.yaml} to Portolan and to a real kube-apiserver,
@@ -175,14 +175,23 @@ class CrdDifferentialIT {
     @Test
     void repeatedFields() {
         String maps = "/api/v1/namespaces/default/configmaps";
-        String yaml = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: repeated}\ndata: {a: b}\ndata:\n  c: d\n  c: e\n";
+        String yaml =
+                "apiVersion: v1\n"
+                    + "kind: ConfigMap\n"
+                    + "metadata: {name: repeated}\n"
+                    + "data: {a: b}\n"
+                    + "data:\n"
+                    + "  c: d\n"
+                    + "  c: e\n";
         String json = "{\"data\": {\"a\": \"b\", \"a\": \"c\"}}";
         Map<String, String> patches =
                 Map.of(
                         "apply-patch+yaml", yaml,
                         "merge-patch+json", json,
                         "strategic-merge-patch+json", json,
-                        "json-patch+json", "[{\"op\": \"add\", \"path\": \"/a\", \"path\": \"/data\", \"value\": {\"f\": \"g\"}}]");
+                        "json-patch+json",
+                                "[{\"op\": \"add\", \"path\": \"/a\", \"path\": \"/data\","
+                                    + " \"value\": {\"f\": \"g\"}}]");
         List<String> queries =
                 Stream.of("Strict", "Warn", "Ignore")
                         .map(mode -> DRY_RUN + "&fieldManager=m&fieldValidation=" + mode)
@@ -193,7 +202,11 @@ class CrdDifferentialIT {
         servers.send("POST", maps, "{\"metadata\": {\"name\": \"repeated\"}}");
         for (String query : queries) {
             patches.forEach((type, body) ->
-                    servers.send("PATCH", maps + "/repeated" + query, Map.of("Content-Type", "application/" + type), body));
+                    servers.send(
+                            "PATCH",
+                            maps + "/repeated" + query,
+                            Map.of("Content-Type", "application/" + type),
+                            body));
         }
         servers.send("DELETE", maps + "/repeated", "");
     }

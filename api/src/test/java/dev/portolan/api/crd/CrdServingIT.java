@@ -64,7 +64,11 @@ class CrdServingIT {
     }
 
     private void create(String collection, String name) {
-        String object = "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\": {\"name\": \"" + name + "\"}}";
+        String object =
+                "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\":"
+                    + " {\"name\": \""
+                        + name
+                        + "\"}}";
         assertThat(api.send("POST", collection, object).code()).isEqualTo(201);
     }
 

@@ -72,10 +72,13 @@ class ApiControllersIT {
                 "{'metadata':{'name':'%s',%s},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
         String parent = owners(create("parent", ""));
         for (String name : List.of("deleted", "collected")) {
-            String uid = api.expect(201, "root", "POST", jobs, job.formatted(name, parent)).json().uid();
+            String uid =
+                    api.expect(201, "root", "POST", jobs, job.formatted(name, parent)).json().uid();
             create(
                     "of-" + name,
-                    owners("{\"apiVersion\": \"batch/v1\", \"kind\": \"Job\", \"name\": \"%s\", \"uid\": \"%s\"}".formatted(name, uid)));
+                    owners(
+                            "{\"apiVersion\": \"batch/v1\", \"kind\": \"Job\", \"name\": \"%s\", \"uid\": \"%s\"}"
+                                    .formatted(name, uid)));
         }
 
         api.delete(jobs + "/deleted", "");
@@ -253,7 +256,13 @@ class ApiControllersIT {
                                                 + "}}")
                                 .code())
                 .isEqualTo(201);
-        String uid = api.post(widgets, "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\": {\"name\": \"w\"}}").json().uid();
+        String uid =
+                api.post(
+                                widgets,
+                                "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\","
+                                    + " \"metadata\": {\"name\": \"w\"}}")
+                        .json()
+                        .uid();
         create(
                 "child",
                 owners(

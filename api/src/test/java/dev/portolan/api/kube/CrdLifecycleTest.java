@@ -40,7 +40,9 @@ class CrdLifecycleTest {
 
     /** Returns a Widget with fields that are written in single quotes. */
     static String widget(String version, String fields) {
-        return "{'apiVersion': 'example.com/%s', 'kind': 'Widget', %s}".formatted(version, fields).replace('\'', '"');
+        return "{'apiVersion': 'example.com/%s', 'kind': 'Widget', %s}"
+                .formatted(version, fields)
+                .replace('\'', '"');
     }
 
     private void define(String group, String plural, String kind) {
@@ -62,7 +64,8 @@ class CrdLifecycleTest {
 
         assertThat(conditions("widgets.example.com"))
                 .containsExactly("NamesAccepted=NoConflicts", "Established=InitialNamesAccepted");
-        assertThat(api.post(WIDGETS, widget("v1", "'metadata': {'name': 'a'}")).code()).isEqualTo(201);
+        assertThat(api.post(WIDGETS, widget("v1", "'metadata': {'name': 'a'}")).code())
+                .isEqualTo(201);
         assertThat(api.get("/apis/example.com/v1").json().items("resources"))
                 .extracting(resource -> resource.path("name").asText())
                 .containsExactly("widgets");
@@ -145,7 +148,8 @@ class CrdLifecycleTest {
         define("example.com", "widgets", "Widget");
         String widgets = WIDGETS.replace("default", "shop");
         api.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
-        assertThat(api.post(widgets, widget("v1", "'metadata': {'name': 'a'}")).code()).isEqualTo(201);
+        assertThat(api.post(widgets, widget("v1", "'metadata': {'name': 'a'}")).code())
+                .isEqualTo(201);
 
         api.delete("/api/v1/namespaces/shop", "");
 
@@ -220,7 +224,8 @@ class CrdLifecycleTest {
 
         assertThat(api.expect(500, "root", "GET", WIDGETS + "/a", "").text("message"))
                 .contains("conversion webhook", "Service a/b", "portolan.dev/conversion-members");
-        api.expect(500, "root", "POST", WIDGETS, widget("v1", "'metadata': {'name': 'b'}, 'old': 1"));
+        api.expect(
+                500, "root", "POST", WIDGETS, widget("v1", "'metadata': {'name': 'b'}, 'old': 1"));
         assertThat(api.mergePatch(inV2 + "/a", "{\"new\": 3}").json().at("new").asInt())
                 .isEqualTo(3);
     }

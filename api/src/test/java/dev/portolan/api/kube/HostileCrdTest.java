@@ -1,9 +1,9 @@
 package dev.portolan.api.kube;
 
-import static dev.portolan.api.kube.CrdLifecycleTest.widget;
 import static dev.portolan.api.kube.CrdLifecycleTest.CRDS;
 import static dev.portolan.api.kube.CrdLifecycleTest.WIDGETS;
 import static dev.portolan.api.kube.CrdLifecycleTest.crd;
+import static dev.portolan.api.kube.CrdLifecycleTest.widget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

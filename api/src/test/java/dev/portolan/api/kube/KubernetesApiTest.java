@@ -1,10 +1,12 @@
 package dev.portolan.api.kube;
 
-import java.util.stream.Stream;
-import dev.portolan.api.query.ContinueToken;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.api.query.ContinueToken;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.stream.Stream;
 
 class KubernetesApiTest {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
@@ -180,18 +182,27 @@ class KubernetesApiTest {
 
     @Test
     void anExpiredContinueTokenHasASuccessor() {
-        Stream.of("a", "b").forEach(name -> api.post(CONFIG_MAPS, configMap("{\"name\":\"" + name + "\"}")));
+        Stream.of("a", "b")
+                .forEach(name -> api.post(CONFIG_MAPS, configMap("{\"name\":\"" + name + "\"}")));
         String page = CONFIG_MAPS + "?limit=1&continue=";
         ContinueToken token = ContinueToken.parse(api.get(page).text("metadata", "continue"));
-        var old = new ContinueToken(token.revision(), token.issued().minusSeconds(301), token.namespace(), token.name());
+        var old =
+                new ContinueToken(
+                        token.revision(),
+                        token.issued().minusSeconds(301),
+                        token.namespace(),
+                        token.name());
         api.post(CONFIG_MAPS, configMap("{\"name\":\"aa\"}"));
 
-        String successor = api.expect(410, "root", "GET", page + old, "").text("metadata", "continue");
+        String successor =
+                api.expect(410, "root", "GET", page + old, "").text("metadata", "continue");
 
         InProcessApiClient.Response next = api.get(page + successor);
         assertThat(next.json().node().at("/items/0/metadata/name").asText()).isEqualTo("aa");
         assertThat(next.text("metadata", "remainingItemCount")).isEqualTo("1");
-        assertThat(api.get(page + next.text("metadata", "continue")).text("metadata", "resourceVersion"))
+        assertThat(
+                        api.get(page + next.text("metadata", "continue"))
+                                .text("metadata", "resourceVersion"))
                 .isEqualTo(next.text("metadata", "resourceVersion"));
     }
 

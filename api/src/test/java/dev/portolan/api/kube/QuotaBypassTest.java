@@ -93,7 +93,8 @@ final class QuotaBypassTest {
     void orphaningPlacedPodsNeedsTheVerbBypass() {
         String jobs = "/apis/batch/v1/namespaces/default/jobs";
         String orphan = "{'propagationPolicy':'Orphan'}";
-        String job = "{'metadata':{'name':'j'},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
+        String job =
+                "{'metadata':{'name':'j'},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
         api.expect(201, "edda", "POST", jobs, job);
         var placement = new ResourceKey(ResourceType.PLACEMENTS, Namespace.of("default"), "j-job");
         var _ = api.store().write(Write.create(placement, Document.empty()));
@@ -115,7 +116,9 @@ final class QuotaBypassTest {
 
         api.expect(201, "edda", "POST", jobs, job);
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThat(ObjectFields.finalizers(api.expect(200, "edda", "DELETE", jobs + "/j", "").json()))
+            assertThat(
+                            ObjectFields.finalizers(
+                                    api.expect(200, "edda", "DELETE", jobs + "/j", "").json()))
                     .as("a Job's default policy does not reach its pods")
                     .containsExactly("orphan");
         }

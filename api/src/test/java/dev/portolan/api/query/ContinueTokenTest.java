@@ -1,6 +1,5 @@
 package dev.portolan.api.query;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,12 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Instant;
+
 class ContinueTokenTest {
     @Test
     void resumesAfterTheLastObjectSent() {
         ContinueToken token =
                 ContinueToken.parse(
-                        ContinueToken.after(key("b", "m"), new Revision(42), Instant.EPOCH).toString());
+                        ContinueToken.after(key("b", "m"), new Revision(42), Instant.EPOCH)
+                                .toString());
         assertThat(token.revision()).isEqualTo(new Revision(42));
         assertThat(token.isBefore(key("b", "m"))).isFalse();
         assertThat(token.isBefore(key("b", "n"))).isTrue();

@@ -92,7 +92,7 @@ class BadInputIT {
         IsolatedKubectl.Result result =
                 kubectl.apply("refused.yaml", DEPLOYMENT.replace("replicas: 2", "replicaz: 3"));
         assertThat(result.exitCode()).isEqualTo(1);
-        
+
         assertThat(result.err())
                 .startsWith("The request is invalid: patch: ")
                 .endsWith(": strict decoding error: unknown field \"spec.replicaz\"\n");

@@ -58,7 +58,8 @@ public final class BoundedRegex {
     private BoundedRegex(String text) {
         instructions = estimateInstructions(text);
         boolean foldsCase = FOLDS_CASE.matcher(text).find();
-        long tables = (foldsCase ? CLASS_OR_WIDE_RANGE : UNICODE_CLASS).matcher(text).results().count();
+        long tables =
+                (foldsCase ? CLASS_OR_WIDE_RANGE : UNICODE_CLASS).matcher(text).results().count();
         size = instructions + INSTRUCTIONS_PER_UNICODE_CLASS * (int) tables;
         checkSize(size, 0);
         if (foldsCase && UNFOLDABLE.matcher(text).find()) {

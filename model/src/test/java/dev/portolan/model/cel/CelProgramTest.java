@@ -1,6 +1,5 @@
 package dev.portolan.model.cel;
 
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -148,7 +148,10 @@ final class CelProgramTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void foldsTheCaseOfEveryAllowedCharacter() {
-        assertThat(BoundedRegex.compile("(?i)^é[\\x{80}-\\x{fff}]\\p{Lu}в$", budget).isFoundIn("ÉЖжВ", budget)).isTrue();
+        assertThat(
+                        BoundedRegex.compile("(?i)^é[\\x{80}-\\x{fff}]\\p{Lu}в$", budget)
+                                .isFoundIn("ÉЖжВ", budget))
+                .isTrue();
         assertThat(BoundedRegex.compile("(?i)^в$", budget).isFoundIn("\u1c81", budget)).isFalse();
     }
 

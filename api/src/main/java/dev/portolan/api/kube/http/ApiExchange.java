@@ -271,13 +271,14 @@ final class ApiExchange {
                                         Buffer.buffer(event.length + 1)
                                                 .appendBytes(event)
                                                 .appendByte((byte) '\n')));
-        
+
         if (request.version() == HttpVersion.HTTP_2) {
             context.runOnContext(_ -> connection.consolidateFlushes());
         }
         if (writer.write(
                 () ->
-                        prepareResponse(200, stream.headers()).closeHandler(_ -> sink.close())
+                        prepareResponse(200, stream.headers())
+                                .closeHandler(_ -> sink.close())
                                 .exceptionHandler(_ -> sink.close())
                                 .setChunked(true)
                                 .writeHead())) {

@@ -1,12 +1,12 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.body.FieldValidation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiErrors;
@@ -71,7 +71,8 @@ final class AdmissionPipeline {
         List<String> duplicates = new ArrayList<>();
         ObjectNode body = RequestBodyParser.parseObject(request.request(), duplicates);
         if (request.kind().applied().isPresent()
-                && (body.path("apiVersion").asText("").isEmpty() || body.path("kind").asText("").isEmpty())) {
+                && (body.path("apiVersion").asText("").isEmpty()
+                        || body.path("kind").asText("").isEmpty())) {
             throw ApiErrors.badRequest("a custom object must have an apiVersion and a kind");
         }
         if (!duplicates.isEmpty()) {
@@ -141,9 +142,7 @@ final class AdmissionPipeline {
      *     that the caller lacks
      */
     AdmittedObject admit(
-            ResourceRequest resourceRequest,
-            ObjectNode object,
-            Optional<Document> old) {
+            ResourceRequest resourceRequest, ObjectNode object, Optional<Document> old) {
         ServedKind kind = resourceRequest.kind();
         markNewestField(kind, object);
         AdmittedObject valid = validate(resourceRequest, object, old);

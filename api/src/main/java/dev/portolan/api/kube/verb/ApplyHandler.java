@@ -1,11 +1,10 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.body.FieldValidation;
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.AuthoredForm;
@@ -25,6 +24,7 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -191,7 +191,8 @@ final class ApplyHandler {
         KindConversion conversion = request.conversion();
         Document served = conversion.toRequested(KindDefaults.served(request.kind(), old));
         Document merged = mergeConfig(request, Optional.of(served), config, now);
-        Document applied = request.isScale() ? ScaleHandler.withReplicas(request, served, merged) : merged;
+        Document applied =
+                request.isScale() ? ScaleHandler.withReplicas(request, served, merged) : merged;
         ObjectNode authored =
                 AuthoredForm.of(
                         request.kind(),

@@ -122,8 +122,7 @@ final class CreateHandler {
                         request, request.conversion().toStored(decoded.object()), Optional.empty());
         MetadataRules.prepareForCreate(request.kind(), object, UidGenerator.next(random), now);
         KindNormalizer.normalize(request.kind(), object);
-        AdmittedObject admitted =
-                pipeline.admit(request, object, Optional.empty());
+        AdmittedObject admitted = pipeline.admit(request, object, Optional.empty());
         dynamicAdmission.validate(request, admitted.content(), Optional.empty());
         return new NewObject(admitted.content(), admitted.warnings(), parents);
     }

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.protocol.ResponseWarnings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,7 +9,7 @@ import dev.portolan.api.crd.CrdDefaults;
 import dev.portolan.api.crd.CrdValidator;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
@@ -30,7 +29,6 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The steps of a request that differ for CustomResourceDefinitions and for the objects of applied

@@ -1,10 +1,9 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.body.FieldValidation;
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.patch.StrategicMergePatch;
 import dev.portolan.api.protocol.ApiErrors;
@@ -16,6 +15,7 @@ import dev.portolan.model.patch.JsonMergePatch;
 import dev.portolan.model.patch.JsonPatch;
 import dev.portolan.model.patch.PatchResult;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**

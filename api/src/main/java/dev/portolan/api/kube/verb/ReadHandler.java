@@ -2,7 +2,6 @@ package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
-import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.query.ContinueToken;
@@ -102,7 +101,11 @@ public final class ReadHandler {
                         .or(() -> ResourceVersionOptions.exactRevision(resourceRequest.request()));
         if (exact.isPresent()) {
             return new ReadResult<>(
-                    store.listAt(resourceRequest.kind().type(), resourceRequest.namespace(), exact.get()), List.of());
+                    store.listAt(
+                            resourceRequest.kind().type(),
+                            resourceRequest.namespace(),
+                            exact.get()),
+                    List.of());
         }
         return readWithFallback(
                 ResourceVersionOptions.consistency(resourceRequest.request()),
@@ -112,8 +115,6 @@ public final class ReadHandler {
                                 resourceRequest.namespace(),
                                 consistency));
     }
-
-    
 
     /**
      * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.

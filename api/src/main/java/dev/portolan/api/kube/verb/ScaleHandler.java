@@ -163,7 +163,8 @@ final class ScaleHandler {
                 List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp")) {
             object.optionalText("metadata", field).ifPresent(value -> metadata.put(field, value));
         }
-        int replicas = request.kind().lacksReplicas(object) ? NO_REPLICAS : paths.desiredReplicas(object);
+        int replicas =
+                request.kind().lacksReplicas(object) ? NO_REPLICAS : paths.desiredReplicas(object);
         ObjectNode spec = scale.putObject("spec");
         if (replicas != 0) {
             spec.put("replicas", replicas);
@@ -171,7 +172,8 @@ final class ScaleHandler {
         ObjectNode status = scale.putObject("status");
         status.put("replicas", object.at(splitPath(paths.statusReplicas())).asInt(0));
         if (!paths.labelSelector().isEmpty()) {
-            ResponseJson.putUnlessEmpty(status, "selector", selectorText(object.at(splitPath(paths.labelSelector()))));
+            ResponseJson.putUnlessEmpty(
+                    status, "selector", selectorText(object.at(splitPath(paths.labelSelector()))));
         }
         return scale;
     }

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.protocol.StatusCause;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -9,6 +8,7 @@ import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
@@ -79,12 +79,16 @@ final class UpdateHandler {
             ObjectNode desired = mutation.change().apply(request.conversion().toRequested(served));
             MetadataRules.reconcileWithPath(request, request.name(), desired);
             String expectedVersion = desired.path("metadata").path("resourceVersion").asText();
-            if (expectedVersion.isEmpty() && !request.isScale() && CustomResourceRules.governs(request.kind())) {
+            if (expectedVersion.isEmpty()
+                    && !request.isScale()
+                    && CustomResourceRules.governs(request.kind())) {
                 throw request.invalid(
                         request.name(),
-                        StatusCause.invalid("metadata.resourceVersion", "0: must be specified for an update"));
+                        StatusCause.invalid(
+                                "metadata.resourceVersion", "0: must be specified for an update"));
             }
-            if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
+            if (!expectedVersion.isEmpty()
+                    && !expectedVersion.equals(current.revision().toString())) {
                 if (attempt == 0) {
                     // The local copy may be stale. Retry with a linearizable read.
                     continue;
@@ -115,8 +119,7 @@ final class UpdateHandler {
         ObjectNode next =
                 MetadataRules.prepareForUpdate(request, current.key(), current.content(), authored);
         KindNormalizer.normalize(request.kind(), next);
-        AdmittedObject admitted =
-                pipeline.admit(request, next, Optional.of(current.content()));
+        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(current.content()));
         Document withManagedFields =
                 ManagedFieldsUpdater.recordUpdate(
                         request, Optional.of(current.content()), admitted.content(), now);

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.protocol.ResponseWarnings;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
@@ -13,6 +12,7 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
@@ -67,7 +67,11 @@ public final class VerbDispatcher {
         this.namespaceDeleter = new NamespaceDeleter(store, access, clock);
         AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
-        this.translation = translations.create(store, dynamicAdmission.kinds(), request -> ResponseWarnings.collect(() -> handle(request)));
+        this.translation =
+                translations.create(
+                        store,
+                        dynamicAdmission.kinds(),
+                        request -> ResponseWarnings.collect(() -> handle(request)));
         this.copies = new OverriddenCopyCheck(authorizer, dynamic);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(
@@ -150,7 +154,9 @@ public final class VerbDispatcher {
             translation.beforeCreate(resourceRequest.caller(), resourceRequest.namespace());
         }
         CustomResourceRules.begin(resourceRequest);
-        return resourceRequest.name().isEmpty() ? handleCollection(resourceRequest) : handleObject(resourceRequest);
+        return resourceRequest.name().isEmpty()
+                ? handleCollection(resourceRequest)
+                : handleObject(resourceRequest);
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.view;
 
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
@@ -27,6 +26,7 @@ import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.view.MemberObjectSource;
 
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -126,7 +126,9 @@ final class MemberPager {
                         selector,
                         Optional.of(cursor.after())
                                 .filter(token -> !token.isEmpty())
-                                .map(ContinueToken::parse), limit, Instant.EPOCH);
+                                .map(ContinueToken::parse),
+                        limit,
+                        Instant.EPOCH);
         return new Part(page.items(), page.next().map(ContinueToken::toString).orElse(""));
     }
 
@@ -225,7 +227,10 @@ final class MemberPager {
                                     .getBytes(UTF_8),
                             request.request().path().getBytes(UTF_8));
             return new ContinueToken(
-                    REVISION, Instant.EPOCH, Namespace.NONE, Base64.getUrlEncoder().encodeToString(sealed));
+                    REVISION,
+                    Instant.EPOCH,
+                    Namespace.NONE,
+                    Base64.getUrlEncoder().encodeToString(sealed));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot seal a continue token", e);
         }

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The objects of an applied CustomResourceDefinition. Their watch closes when the definition changes or goes. A watch from before a change expires, so that the client lists them again under the new schema.
+ * The objects of an applied CustomResourceDefinition. Their watch closes when the definition
+ * changes or goes. A watch from before a change expires, so that the client lists them again under
+ * the new schema.
  *
  * <p>One subscription covers both the objects and the definition. That keeps their order: a client
  * gets the deletion of every object before its watch ends.
@@ -48,7 +50,8 @@ record AppliedCollection(
     }
 
     private StoreException changed(StoreException.Reason reason) {
-        return new StoreException(reason,
+        return new StoreException(
+                reason,
                 "the CustomResourceDefinition " + type + " has changed: list, and watch again");
     }
 
@@ -82,7 +85,11 @@ record AppliedCollection(
                 listener.onEvents(selected);
             }
             if (ended) {
-                listener.onClosed(changed(isPast ? StoreException.Reason.EXPIRED : StoreException.Reason.CLOSED));
+                listener.onClosed(
+                        changed(
+                                isPast
+                                        ? StoreException.Reason.EXPIRED
+                                        : StoreException.Reason.CLOSED));
             }
         }
 

@@ -1,11 +1,11 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -70,7 +70,7 @@ public final class WatchHandler {
                                                 : ReadConsistency.LOCAL));
         return new ApiResponse.Stream(
                 new WatchStream(source, clock, options, renderer, initial),
- kind.applied().map(AppliedVersion::warnings).orElse(List.of()));
+                kind.applied().map(AppliedVersion::warnings).orElse(List.of()));
     }
 
     /**

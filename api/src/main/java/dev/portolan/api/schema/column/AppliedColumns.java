@@ -28,7 +28,8 @@ public final class AppliedColumns {
             try {
                 parsed = JsonPath.parse(path);
             } catch (IllegalArgumentException e) {
-                break; // Kubernetes accepts any path, and serves the columns before a malformed one.
+                break; // Kubernetes accepts any path, and serves the columns before a malformed
+                       // one.
             }
             String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
@@ -38,7 +39,10 @@ public final class AppliedColumns {
                             column.path("format").asText(),
                             column.path("priority").asInt(),
                             column.path("description").asText(fallback),
-                            (object, now) -> parsed.first(object.node()).map(value -> cell(value, type, now)).orElse(NullNode.getInstance())));
+                            (object, now) ->
+                                    parsed.first(object.node())
+                                            .map(value -> cell(value, type, now))
+                                            .orElse(NullNode.getInstance())));
         }
         if (declared.isEmpty()) {
             PrinterColumn age = TableCells.AGE;
@@ -48,8 +52,6 @@ public final class AppliedColumns {
         }
         return columns;
     }
-
-    
 
     /** Text is shortened, because each of many columns could repeat the whole object. */
     private static JsonNode cell(JsonNode value, String type, Instant now) {

@@ -1,18 +1,18 @@
 package dev.portolan.api.schema.column;
 
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
-import java.util.Set;
-import java.util.Objects;
-import com.google.common.primitives.Doubles;
-import com.google.common.graph.Traverser;
-import com.google.common.collect.Sets;
-import com.google.common.base.Splitter;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
+import com.google.common.primitives.Doubles;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,7 +34,8 @@ public final class JsonPath {
                     | \\.?\\[(?<union>[^]]+)]
                     """,
                     Pattern.COMMENTS);
-    private static final Pattern SLICE = Pattern.compile("(-?\\d+)?(:(-?\\d+)?(?::([1-9]\\d{0,8})?)?)?");
+    private static final Pattern SLICE =
+            Pattern.compile("(-?\\d+)?(:(-?\\d+)?(?::([1-9]\\d{0,8})?)?)?");
 
     /** Adds the matches below a node. */
     private interface Step extends BiConsumer<JsonNode, List<JsonNode>> {}
@@ -75,7 +76,10 @@ public final class JsonPath {
 
     private static Step parseStep(Matcher step) {
         if (step.group("descent") != null) {
-            return (node, matches) -> Traverser.<JsonNode>forTree(parent -> parent).depthFirstPreOrder(node).forEach(matches::add);
+            return (node, matches) ->
+                    Traverser.<JsonNode>forTree(parent -> parent)
+                            .depthFirstPreOrder(node)
+                            .forEach(matches::add);
         }
         if (step.group("left") != null) {
             Predicate<JsonNode> filter = parseFilter(step);
@@ -85,13 +89,19 @@ public final class JsonPath {
         if (field != null) {
             return parseSelector(field.equals("*") ? field : "'" + field + "'");
         }
-        List<Step> union = Splitter.on(',').trimResults().splitToStream(step.group("union")).map(JsonPath::parseSelector).toList();
+        List<Step> union =
+                Splitter.on(',')
+                        .trimResults()
+                        .splitToStream(step.group("union"))
+                        .map(JsonPath::parseSelector)
+                        .toList();
         return (node, matches) -> {
             List<JsonNode> found = new ArrayList<>();
             union.forEach(selector -> selector.accept(node, found));
             // Repeated matches would multiply with each further union.
             Set<JsonNode> seen = Sets.newIdentityHashSet();
-            found.removeIf(match -> union.size() > 1 && (match.isMissingNode() || !seen.add(match)));
+            found.removeIf(
+                    match -> union.size() > 1 && (match.isMissingNode() || !seen.add(match)));
             matches.addAll(found);
         };
     }
@@ -114,7 +124,10 @@ public final class JsonPath {
         boolean isIndex = slice.group(2) == null;
         return (node, matches) -> {
             int start = first < 0 ? first + node.size() : first;
-            int end = isIndex ? start + 1 : last.map(i -> i < 0 ? i + node.size() : i).orElse(node.size());
+            int end =
+                    isIndex
+                            ? start + 1
+                            : last.map(i -> i < 0 ? i + node.size() : i).orElse(node.size());
             for (int i = start; start >= 0 && i < end && end <= node.size(); i += stride) {
                 matches.add(node.path(i));
             }
@@ -132,8 +145,15 @@ public final class JsonPath {
         Double number = Doubles.tryParse(right);
         return item ->
                 left.first(item)
-                        .map(value -> number != null && value.isNumber() ? Double.compare(value.asDouble(), number) : value.asText().compareTo(literal))
-                        .filter(order -> order == 0 ? operator.matches("[=<>]=") : operator.startsWith("!") || operator.startsWith(order < 0 ? "<" : ">"))
+                        .map(value ->
+                                number != null && value.isNumber()
+                                        ? Double.compare(value.asDouble(), number)
+                                        : value.asText().compareTo(literal))
+                        .filter(order ->
+                                order == 0
+                                        ? operator.matches("[=<>]=")
+                                        : operator.startsWith("!")
+                                                || operator.startsWith(order < 0 ? "<" : ">"))
                         .isPresent();
     }
 

@@ -1,7 +1,5 @@
 package dev.portolan.api.kube.view;
 
-import java.time.Instant;
-import dev.portolan.api.query.ContinueToken;
 import static dev.portolan.api.kube.view.ViewFixture.ADMIN;
 import static dev.portolan.api.kube.view.ViewFixture.ANN;
 import static dev.portolan.api.kube.view.ViewFixture.PODS;
@@ -9,6 +7,7 @@ import static dev.portolan.api.kube.view.ViewFixture.PODS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,8 +120,14 @@ class FederatedViewIT {
 
     @Test
     void aPageOfALostVersionHasASuccessor() {
-        List.of("a", "b").forEach(name -> members.putPod("alpha", "default", name, "Deployment", "web"));
-        var lost = new ContinueToken(ViewCache.FIRST_REVISION.next().next(), Instant.parse("2100-01-01T00:00:00Z"), Namespace.of("default"), "a.alpha");
+        List.of("a", "b")
+                .forEach(name -> members.putPod("alpha", "default", name, "Deployment", "web"));
+        var lost =
+                new ContinueToken(
+                        ViewCache.FIRST_REVISION.next().next(),
+                        Instant.parse("2100-01-01T00:00:00Z"),
+                        Namespace.of("default"),
+                        "a.alpha");
 
         String successor = view.get(ANN, PODS + "?continue=" + lost).text("metadata", "continue");
 

@@ -1,6 +1,5 @@
 package dev.portolan.api.schema.column;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.Json;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonPathTest {
     private static final String OBJECT =
