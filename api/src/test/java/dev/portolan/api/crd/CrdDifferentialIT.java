@@ -177,12 +177,12 @@ class CrdDifferentialIT {
         String maps = "/api/v1/namespaces/default/configmaps";
         String yaml =
                 "apiVersion: v1\n"
-                    + "kind: ConfigMap\n"
-                    + "metadata: {name: repeated}\n"
-                    + "data: {a: b}\n"
-                    + "data:\n"
-                    + "  c: d\n"
-                    + "  c: e\n";
+                        + "kind: ConfigMap\n"
+                        + "metadata: {name: repeated}\n"
+                        + "data: {a: b}\n"
+                        + "data:\n"
+                        + "  c: d\n"
+                        + "  c: e\n";
         String json = "{\"data\": {\"a\": \"b\", \"a\": \"c\"}}";
         Map<String, String> patches =
                 Map.of(
@@ -191,7 +191,7 @@ class CrdDifferentialIT {
                         "strategic-merge-patch+json", json,
                         "json-patch+json",
                                 "[{\"op\": \"add\", \"path\": \"/a\", \"path\": \"/data\","
-                                    + " \"value\": {\"f\": \"g\"}}]");
+                                        + " \"value\": {\"f\": \"g\"}}]");
         List<String> queries =
                 Stream.of("Strict", "Warn", "Ignore")
                         .map(mode -> DRY_RUN + "&fieldManager=m&fieldValidation=" + mode)

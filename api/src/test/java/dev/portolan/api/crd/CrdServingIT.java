@@ -66,7 +66,7 @@ class CrdServingIT {
     private void create(String collection, String name) {
         String object =
                 "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\":"
-                    + " {\"name\": \""
+                        + " {\"name\": \""
                         + name
                         + "\"}}";
         assertThat(api.send("POST", collection, object).code()).isEqualTo(201);

@@ -251,7 +251,8 @@ class ApiControllersIT {
         assertThat(
                         api.post(
                                         widgets,
-                                        "{\"metadata\": {\"name\": \"owned\", "
+                                        "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\","
+                                                + " \"metadata\": {\"name\": \"owned\", "
                                                 + owners(create("owner", ""))
                                                 + "}}")
                                 .code())
@@ -260,7 +261,7 @@ class ApiControllersIT {
                 api.post(
                                 widgets,
                                 "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\","
-                                    + " \"metadata\": {\"name\": \"w\"}}")
+                                        + " \"metadata\": {\"name\": \"w\"}}")
                         .json()
                         .uid();
         create(

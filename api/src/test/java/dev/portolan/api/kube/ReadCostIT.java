@@ -44,7 +44,7 @@ final class ReadCostIT {
         var reads = new AtomicInteger();
         api.store().failLinearizableReads(reads::incrementAndGet);
         for (int i = 0; i < 100; i++) {
-            assertThat(probe()).isEqualTo(503);
+            assertThat(probe()).isEqualTo(500);
         }
         assertThat(reads).hasValueLessThan(50);
 

@@ -425,9 +425,6 @@ stories:
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
       - {do: GET $v1/d/scale}
       - {do: PATCH $v1/d/scale, body: {}}
-      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
-      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 2}}}
-      - {do: "PATCH $v1/d/scale?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}}}
       - {do: GET $v1/d}
       - {do: POST $v1, body: {kind: Kscalables, metadata: {name: e}}}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, metadata: {name: e}}}

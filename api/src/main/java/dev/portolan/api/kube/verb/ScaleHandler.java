@@ -43,7 +43,10 @@ final class ScaleHandler {
                         .orElseThrow(() -> ApiErrors.notFound(request.key()));
         Document served = VersionConversion.served(request.kind(), object).render();
         if (request.kind().lacksReplicas(served)) {
-            throw new ApiException(ApiErrors.internal(aboutReplicas(request, "does not exist")));
+            String problem = aboutReplicas(request, "does not exist");
+            throw new ApiException(
+                    ApiErrors.internal(problem)
+                            .withCauses(List.of(new StatusCause("", "", problem))));
         }
         return ApiResponse.json(200, scaleOf(request, served));
     }

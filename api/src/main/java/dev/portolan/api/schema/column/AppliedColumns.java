@@ -29,7 +29,7 @@ public final class AppliedColumns {
                 parsed = JsonPath.parse(path);
             } catch (IllegalArgumentException e) {
                 break; // Kubernetes accepts any path, and serves the columns before a malformed
-                       // one.
+                // one.
             }
             String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
@@ -40,7 +40,9 @@ public final class AppliedColumns {
                             column.path("priority").asInt(),
                             column.path("description").asText(fallback),
                             (object, now) ->
-                                    parsed.first(object.node())
+                                    parsed.select(object.node()).stream()
+                                            .filter(value -> !value.isMissingNode())
+                                            .findFirst()
                                             .map(value -> cell(value, type, now))
                                             .orElse(NullNode.getInstance())));
         }
@@ -57,9 +59,11 @@ public final class AppliedColumns {
     private static JsonNode cell(JsonNode value, String type, Instant now) {
         return switch (type) {
             case "string" ->
-                    TextNode.valueOf(
-                            MessageText.abbreviate(
-                                    value.isTextual() ? value.asText() : value.toString()));
+                    value.isNull()
+                            ? TextNode.valueOf("<no value>")
+                            : TextNode.valueOf(
+                                    MessageText.abbreviate(
+                                            value.isTextual() ? value.asText() : value.toString()));
             case "integer" ->
                     value.isNumber() ? LongNode.valueOf(value.longValue()) : NullNode.getInstance();
             case "number" -> value.isNumber() ? value : NullNode.getInstance();

@@ -141,7 +141,12 @@ class KubeFedObjectsIT extends KubeFedFixture {
                 "/status/propagationController",
                 "'Running'");
         String limits = "'template': {'spec': {'limits': [{'type': 'Container'}]}}";
-        api.expect(201, "root", "POST", FEDERATED + "federatedlimitranges", federated("a", limits));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                FEDERATED + "federatedlimitranges",
+                ofKind("LimitRange", federated("a", limits)));
         awaitCode("/api/v1/namespaces/default/limitranges/a", 200);
 
         api.expect(
@@ -150,7 +155,12 @@ class KubeFedObjectsIT extends KubeFedFixture {
                 "PATCH",
                 CORE + "federatedtypeconfigs/limitranges",
                 "{'spec': {'propagation': 'Disabled'}}");
-        api.expect(201, "root", "POST", FEDERATED + "federatedlimitranges", federated("b", limits));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                FEDERATED + "federatedlimitranges",
+                ofKind("LimitRange", federated("b", limits)));
 
         awaitField(
                 CORE + "federatedtypeconfigs/limitranges",
@@ -242,11 +252,13 @@ class KubeFedObjectsIT extends KubeFedFixture {
                 "root",
                 "POST",
                 claims,
-                federated(
-                        "a",
-                        """
-                        'template': {'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}
-                        """));
+                ofKind(
+                        "PersistentVolumeClaim",
+                        federated(
+                                "a",
+                                """
+                                'template': {'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}
+                                """)));
         awaitCode(claim, 200);
 
         api.expect(
@@ -260,5 +272,10 @@ class KubeFedObjectsIT extends KubeFedFixture {
 
         api.expect(200, "root", "DELETE", claims + "/a", "");
         awaitCode(claim, 404);
+    }
+
+    private static String ofKind(String target, String object) {
+        return "{'apiVersion': 'types.kubefed.io/v1beta1', 'kind': 'Federated%s', %s"
+                .formatted(target, object.substring(1));
     }
 }
