@@ -28,8 +28,8 @@ public final class AppliedColumns {
             try {
                 parsed = JsonPath.parse(path);
             } catch (IllegalArgumentException e) {
-                break; // Kubernetes accepts any path, and serves the columns before a malformed
-                // one.
+                // Kubernetes accepts any path, and serves the columns before a malformed one.
+                break;
             }
             String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
