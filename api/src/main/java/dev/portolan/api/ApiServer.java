@@ -1,9 +1,5 @@
 package dev.portolan.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Iterables;
-import com.google.common.net.HostAndPort;
-
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.crd.CrdReconciler;
@@ -132,7 +128,7 @@ public final class ApiServer implements AutoCloseable {
                         new WatchHandler(store, clock),
                         new TokenHandler(
                                 store, options.endpoint().security().authenticator(), clock),
-                        withIssuerDiscovery(options),
+                        options.routes(),
                         options.interceptor(),
                         options.controllerFailure());
         EndpointSecurity security = options.endpoint().security();
@@ -152,46 +148,6 @@ public final class ApiServer implements AutoCloseable {
                         store, Leadership.always(new Term(0)), (_, _, _, _) -> {});
         return new ApiServer(
                 listener, api, ControllerRuntime.start(ports, List.of(crds.controller())));
-    }
-
-    /**
-     * Adds the OIDC discovery of ServiceAccount tokens, which every authenticated user may read.
-     */
-    private static List<NonResourceRoute> withIssuerDiscovery(ApiServerOptions options) {
-        ServingEndpoint endpoint = options.endpoint();
-        List<NonResourceRoute> routes = new ArrayList<>(options.routes());
-        endpoint.security()
-                .authenticator()
-                .serviceAccounts()
-                .ifPresent(tokens -> {
-                    String keysPath = "/openid/v1/jwks";
-                    String host = Iterables.getFirst(endpoint.serverNames(), endpoint.host());
-                    ObjectNode issuer =
-                            ResponseJson.newObject()
-                                    .put("issuer", ServiceAccountTokens.API_AUDIENCE)
-                                    .put(
-                                            "jwks_uri",
-                                            "https://"
-                                                    + HostAndPort.fromParts(host, endpoint.port())
-                                                    + keysPath);
-                    issuer.putArray("response_types_supported").add("id_token");
-                    issuer.putArray("subject_types_supported").add("public");
-                    issuer.putArray("id_token_signing_alg_values_supported").add("RS256");
-                    routes.add(
-                            NonResourceRoute.query(
-                                    "/.well-known/openid-configuration",
-                                    _ -> ApiResponse.json(200, issuer)));
-                    routes.add(
-                            NonResourceRoute.query(
-                                    keysPath,
-                                    _ ->
-                                            ApiResponse.bytes(
-                                                    200,
-                                                    "application/jwk-set+json",
-                                                    tokens.publicKeys()
-                                                            .getBytes(StandardCharsets.UTF_8))));
-                });
-        return routes;
     }
 
     private static void route(

@@ -69,25 +69,6 @@ class ApiServerIT {
     }
 
     @Test
-    void aTokenVerifiesWithTheDiscoveredKey() throws Exception {
-        String accounts = "/api/v1/namespaces/default/serviceaccounts";
-        client.post(accounts, "{\"metadata\": {\"name\": \"oidc\"}}");
-        SignedJWT token =
-                SignedJWT.parse(
-                        client.post(accounts + "/oidc/token", "{}").json().text("status", "token"));
-
-        Document issuer = client.get("/.well-known/openid-configuration").json();
-        JWKSet keys =
-                JWKSet.parse(
-                        client.get(URI.create(issuer.text("jwks_uri")).getPath()).json().toJson());
-
-        assertThat(issuer.text("issuer")).isEqualTo(token.getJWTClaimsSet().getIssuer());
-        assertThat(keys.containsNonPublicKeys()).isFalse();
-        RSAKey key = keys.getKeyByKeyId(token.getHeader().getKeyID()).toRSAKey();
-        assertThat(token.verify(new RSASSAVerifier(key))).isTrue();
-    }
-
-    @Test
     void impersonationRequiresPermissionAndUserName() {
         Map<String, String> asEve =
                 Map.of(

@@ -61,10 +61,8 @@ public final class ServiceAccountTokens {
             Map.of("Secret", ResourceType.SECRETS, "Pod", ResourceType.PODS);
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceAccountTokens.class);
-
-    /** The start of an encoded JSON header. */
-    private static final String TOKEN_PREFIX = "eyJ";
-
+    private static final JWSHeader HEADER = new JWSHeader(JWSAlgorithm.HS256);
+    private static final String TOKEN_PREFIX = HEADER.toBase64URL() + ".";
     private static final long MAX_CACHED_BYTES = 4 << 20;
     private static final String OBJECTS_CLAIM = "kubernetes.io";
 
@@ -85,12 +83,6 @@ public final class ServiceAccountTokens {
                     .maximumWeight(MAX_CACHED_BYTES)
                     .weigher((HashCode _, Signed token) -> (int) token.claims().treeBytes())
                     .build();
-
-    private final LoadingCache<TlsIdentity, TokenSigningKey> keys =
-            CacheBuilder.newBuilder()
-                    .concurrencyLevel(1)
-                    .maximumSize(4)
-                    .build(CacheLoader.from(TokenSigningKey::of));
 
     private record Signed(Document claims, TlsIdentity signer) {}
 
@@ -143,10 +135,9 @@ public final class ServiceAccountTokens {
                         objects.putObject(claimOf(object.key().type()))
                                 .put("name", object.key().name())
                                 .put("uid", object.content().uid()));
-        TokenSigningKey key = keys.getUnchecked(signer());
-        var token = new JWSObject(key.header(), new Payload(claims.toString()));
+        var token = new JWSObject(HEADER, new Payload(claims.toString()));
         try {
-            token.sign(new RSASSASigner(key.jwk()));
+            token.sign(new MACSigner(keyOf(signer())));
         } catch (JOSEException e) {
             throw new IllegalStateException("cannot sign a ServiceAccount token", e);
         }
@@ -164,13 +155,16 @@ public final class ServiceAccountTokens {
         return isAhead ? trusted.getLast() : trusted.getFirst();
     }
 
-    /** Returns the public keys of all valid tokens, as a JWK Set (RFC 7517). */
-    public String publicKeys() {
-        return new JWKSet(
-                        authority.trusted().stream()
-                                .<JWK>map(signer -> keys.getUnchecked(signer).jwk())
-                                .toList())
-                .toString(/* publicKeysOnly= */ true);
+    private static byte[] keyOf(TlsIdentity authority) {
+        // The encoding of an EC key has optional parts, which may differ between a new and a loaded
+        // key.
+        byte[] secret =
+                authority.key() instanceof ECPrivateKey ec
+                        ? ec.getS().toByteArray()
+                        : authority.key().getEncoded();
+        return Hashing.hmacSha256(secret)
+                .hashString("service-account-tokens", StandardCharsets.UTF_8)
+                .asBytes();
     }
 
     /**
@@ -257,15 +251,11 @@ public final class ServiceAccountTokens {
                 .map(Signed::claims);
     }
 
-    private Optional<Signed> verifySignature(String token, List<TlsIdentity> signers) {
+    private static Optional<Signed> verifySignature(String token, List<TlsIdentity> signers) {
         try {
+            JWSObject parsed = JWSObject.parse(token);
             for (TlsIdentity signer : signers) {
-                TokenSigningKey key = keys.getUnchecked(signer);
-                if (!token.startsWith(key.header().toBase64URL() + ".")) {
-                    continue;
-                }
-                JWSObject parsed = JWSObject.parse(token);
-                if (parsed.verify(new RSASSAVerifier(key.jwk()))) {
+                if (parsed.verify(new MACVerifier(keyOf(signer)))) {
                     return Optional.of(
                             new Signed(Document.parse(parsed.getPayload().toBytes()), signer));
                 }
