@@ -223,6 +223,8 @@ return MEMBER_TYPES.contains(key.type()) || (SHARED_TYPES.contains(key.type()) &
         options.putObject("preconditions").put("resourceVersion", object.revision().toString());
         if (delete.foreground()) {
             options.put("propagationPolicy", "Foreground");
+        } else if (!OwnerState.hasPolicyFinalizer(object.content())) {
+            options.put("propagationPolicy", "Background");
         }
         boolean ownerNeverSeen =
                 !deletedOwners.containsKey(delete.owner().uid())

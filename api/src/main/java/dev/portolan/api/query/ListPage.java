@@ -7,6 +7,7 @@ import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,8 @@ public record ListPage(
             ResourceList collection,
             ListSelector selector,
             Optional<ContinueToken> after,
-            int limit) {
+            int limit,
+            Instant now) {
         List<StoredObject> items = new ArrayList<>();
         List<StoredObject> candidates = collection.items();
         for (int i = after.map(token -> token.firstIndexIn(candidates)).orElse(0);
@@ -59,7 +61,8 @@ public record ListPage(
                         collection.revision(),
                         items,
                         Optional.of(
-                                ContinueToken.after(items.getLast().key(), collection.revision())),
+                                ContinueToken.after(
+                                        items.getLast().key(), collection.revision(), now)),
                         remaining);
             }
             items.add(object);

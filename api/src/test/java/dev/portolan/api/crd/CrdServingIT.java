@@ -64,7 +64,11 @@ class CrdServingIT {
     }
 
     private void create(String collection, String name) {
-        String object = "{\"metadata\": {\"name\": \"" + name + "\"}}";
+        String object =
+                "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\", \"metadata\":"
+                        + " {\"name\": \""
+                        + name
+                        + "\"}}";
         assertThat(api.send("POST", collection, object).code()).isEqualTo(201);
     }
 
@@ -99,13 +103,14 @@ class CrdServingIT {
                     api.send("DELETE", DEFINITION, "");
                 });
 
-        assertThat(events).containsExactly("ADDED a", "DELETED a", "ERROR Expired");
+        assertThat(events).containsExactly("ADDED a", "DELETED a");
         assertThat(api.get(WIDGETS).code()).isEqualTo(404);
     }
 
     @Test
     void aWatchEndsWhenTheSpecChangesButNotWhenALabelDoes() {
         defineWidgets();
+        String version = api.get(WIDGETS).json().text("metadata", "resourceVersion");
 
         List<String> events =
                 watchDuring(() -> {
@@ -123,7 +128,10 @@ class CrdServingIT {
                     create(WIDGETS, "after");
                 });
 
-        assertThat(events).containsExactly("ADDED before", "ERROR Expired");
+        assertThat(events).containsExactly("ADDED before");
+        assertThat(api.get(WIDGETS + "?watch=true&resourceVersion=" + version).text())
+                .contains("Expired")
+                .doesNotContain("\"after\"");
     }
 
     @Test

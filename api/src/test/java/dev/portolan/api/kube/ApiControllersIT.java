@@ -66,6 +66,29 @@ class ApiControllersIT {
     }
 
     @Test
+    void aJobOrphansItsDependentsByDefaultButNotWhenItIsCollected() {
+        String jobs = "/apis/batch/v1/namespaces/default/jobs";
+        String job =
+                "{'metadata':{'name':'%s',%s},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
+        String parent = owners(create("parent", ""));
+        for (String name : List.of("deleted", "collected")) {
+            String uid =
+                    api.expect(201, "root", "POST", jobs, job.formatted(name, parent)).json().uid();
+            create(
+                    "of-" + name,
+                    owners(
+                            "{\"apiVersion\": \"batch/v1\", \"kind\": \"Job\", \"name\": \"%s\", \"uid\": \"%s\"}"
+                                    .formatted(name, uid)));
+        }
+
+        api.delete(jobs + "/deleted", "");
+        until(() -> assertThat(api.get(jobs + "/deleted").code()).isEqualTo(404));
+        delete("parent", "Background");
+
+        awaitNames("of-deleted");
+    }
+
+    @Test
     void aNamespaceGoesOnceAControllerHasRemovedItsLastFinalizer() {
         String shop = createShop();
         api.expect(
@@ -242,12 +265,19 @@ class ApiControllersIT {
         assertThat(
                         api.post(
                                         widgets,
-                                        "{\"metadata\": {\"name\": \"owned\", "
+                                        "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\","
+                                                + " \"metadata\": {\"name\": \"owned\", "
                                                 + owners(create("owner", ""))
                                                 + "}}")
                                 .code())
                 .isEqualTo(201);
-        String uid = api.post(widgets, "{\"metadata\": {\"name\": \"w\"}}").json().uid();
+        String uid =
+                api.post(
+                                widgets,
+                                "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Widget\","
+                                        + " \"metadata\": {\"name\": \"w\"}}")
+                        .json()
+                        .uid();
         create(
                 "child",
                 owners(

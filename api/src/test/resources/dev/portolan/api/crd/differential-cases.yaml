@@ -123,6 +123,7 @@ schemasOfSpec:
   - {type: array, items: [{type: string}]}
   - {type: array, items: {type: string, maxLength: long}}
   - {type: array, items: {type: string, unknown: 1}}
+  - {type: object, properties: {a: {type: string, unknown: 1}}}
   - {type: array, items: {type: string}, additionalItems: false}
   - {type: array, items: {type: string}, uniqueItems: true}
   - {type: object, additionalProperties: {}}
@@ -164,6 +165,7 @@ schemasOfSpec:
   - {type: string, anyOf: [{x-kubernetes-validations: [{rule: "true"}]}]}
   - {type: string, pattern: "("}
   - {type: string, pattern: "(?=a)"}
+  - {type: string, pattern: "(?i)^[а-яé]\\pL$", default: Жa}
   - {type: string, pattern: "^(?P<name>[[:alpha:]]+)\\z"}
   - {type: string, not: {pattern: "a{2000}"}}
   - {type: string, default: 1}
@@ -375,6 +377,14 @@ stories:
               - {name: Flag, type: boolean, jsonPath: .spec.none}
               - {name: Ready, type: string, jsonPath: '.status.checks[?(@.type=="Ready")].status'}
               - {name: Other, type: string, jsonPath: '.status.checks[?(@.type!="Ready")].type'}
+              - {name: Last, type: string, jsonPath: ".status.checks[-1:].type"}
+              - {name: Beyond, type: string, jsonPath: ".spec.tags[0:5]"}
+              - {name: Union, type: string, jsonPath: ".spec['none','color']"}
+              - {name: Deep, type: string, jsonPath: .status..type}
+              - {name: Exists, type: string, jsonPath: ".status.checks[?(@.status)].type"}
+              - {name: Before, type: string, jsonPath: '.status.checks[?(@.type < "P")].type'}
+              - {name: Broken, type: string, jsonPath: ".spec[?("}
+              - {name: Lost, type: string, jsonPath: .spec.color}
             schema:
               openAPIV3Schema:
                 type: object
@@ -412,6 +422,17 @@ stories:
       - {do: GET $v1, accept: "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io"}
       - {do: GET $v1/a, accept: application/vnd.kubernetes.protobuf}
       - {do: GET /openapi/v3/apis/$GROUP/v1, until: Kscalables, compare: /components/schemas/com.example.crd-differential.v1.Kscalables/properties/spec}
+      - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: GET $v1/d/scale}
+      - {do: PATCH $v1/d/scale, body: {}}
+      - {do: GET $v1/d}
+      - {do: POST $v1, body: {kind: Kscalables, metadata: {name: e}}}
+      - {do: POST $v1, body: {apiVersion: $GROUP/v1, metadata: {name: e}}}
+      - {do: PUT $v1/d, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: PUT $v1/d/status, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
+      - {do: PUT $v1/d/scale, body: {apiVersion: autoscaling/v1, kind: Scale, metadata: {name: d}, spec: {replicas: 1}}}
+      - {do: PATCH $v1/d, body: {spec: {count: 10, other: 1}}}
+      - {do: "PATCH $v1/d?fieldValidation=Strict", body: {spec: {other: 1}}}
       - {do: DELETE $v1/b}
       - {do: GET $v1/b}
   versioneds:
@@ -429,6 +450,7 @@ stories:
       - {do: GET $v1/a}
       - {do: GET $v1alpha1}
       - {do: GET $v1beta1/none}
+      - {do: "GET $v1alpha1?watch=true&timeoutSeconds=1&labelSelector=none"}
       - {do: GET $v2/a}
       - {do: PATCH $v1beta1/a, body: {metadata: {labels: {a: b}}}}
       - {do: PATCH $v1/a, body: {status: changes the generation}}
@@ -485,7 +507,7 @@ stories:
       - {do: GET $ALL/rivals.$GROUP, until: NotAccepted}
       - {do: GET /apis/$GROUP/v1/rivals}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kdoomeds, metadata: {name: held, finalizers: [example.com/hold]}}}
-      - {do: DELETE $CRD, compare: /metadata/finalizers}
+      - {do: DELETE $CRD, compare: /metadata}
       - {do: GET $v1/held, until: deletionTimestamp}
       - {do: GET $CRD, until: InstanceDeletionInProgress, compare: /status}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kdoomeds, metadata: {name: late}}}

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -142,6 +143,16 @@ final class CelProgramTest {
     void refusesAHostileRegularExpression(String regex) {
         assertThatThrownBy(() -> BoundedRegex.compile(regex, budget))
                 .hasMessageStartingWith("error parsing regexp");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void foldsTheCaseOfEveryAllowedCharacter() {
+        assertThat(
+                        BoundedRegex.compile("(?i)^é[\\x{80}-\\x{fff}]\\p{Lu}в$", budget)
+                                .isFoundIn("ÉЖжВ", budget))
+                .isTrue();
+        assertThat(BoundedRegex.compile("(?i)^в$", budget).isFoundIn("\u1c81", budget)).isFalse();
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
 import dev.portolan.api.access.RbacAuthorizer;
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.AuthoredForm;
@@ -23,6 +24,7 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,7 +98,9 @@ final class ApplyHandler {
                     "",
                     List.of(StatusCause.required("fieldManager", "is required for apply patch")));
         }
-        ObjectNode config = RequestBodyParser.parseYamlObject(request.request().body());
+        List<String> duplicates = new ArrayList<>();
+        var config = (ObjectNode) RequestBodyParser.parsePatch(request.request(), duplicates);
+        FieldValidation.report(duplicates, request.request());
         if (config.path("apiVersion").asText().isEmpty()
                 || config.path("kind").asText().isEmpty()) {
             throw ApiErrors.badRequest("the applied object must have an apiVersion and a kind");
@@ -186,7 +190,9 @@ final class ApplyHandler {
         Document old = current.content();
         KindConversion conversion = request.conversion();
         Document served = conversion.toRequested(KindDefaults.served(request.kind(), old));
-        Document applied = mergeConfig(request, Optional.of(served), config, now);
+        Document merged = mergeConfig(request, Optional.of(served), config, now);
+        Document applied =
+                request.isScale() ? ScaleHandler.withReplicas(request, served, merged) : merged;
         ObjectNode authored =
                 AuthoredForm.of(
                         request.kind(),
@@ -197,7 +203,7 @@ final class ApplyHandler {
         ObjectNode next = MetadataRules.prepareForUpdate(request, request.key(), old, authored);
         copyManagedFields(next, applied);
         KindNormalizer.normalize(request.kind(), next);
-        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old), List.of());
+        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old));
         return updateHandler
                 .persist(request, current, admitted.content())
                 .map(object -> new WriteResult(200, object, admitted.warnings()));

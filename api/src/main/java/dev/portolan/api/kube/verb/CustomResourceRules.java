@@ -9,7 +9,7 @@ import dev.portolan.api.crd.CrdDefaults;
 import dev.portolan.api.crd.CrdValidator;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
-import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
@@ -29,7 +29,6 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The steps of a request that differ for CustomResourceDefinitions and for the objects of applied
@@ -43,29 +42,15 @@ final class CustomResourceRules {
         return kind.applied().isPresent() || isDefinition(kind);
     }
 
-    /** Runs a request, and adds the version's warnings to its response, also to an error. */
-    static ApiResponse serve(ResourceRequest request, Supplier<ApiResponse> handler) {
+    /** Checks the media type of a request, and adds the version's warnings to its response. */
+    static void begin(ResourceRequest request) {
         Optional<AppliedVersion> applied = request.kind().applied();
         if (applied.isPresent()
                 && request.request().contentType().startsWith(ProtobufBody.MEDIA_TYPE)
                 && !request.method().equals("GET")) {
             throw ApiErrors.unsupportedMediaType("application/json, application/yaml");
         }
-        if (applied.isEmpty() || applied.get().warnings().isEmpty()) {
-            return handler.get();
-        }
-        List<String> warnings = applied.get().warnings();
-        try {
-            ApiResponse response = handler.get();
-            if (response instanceof ApiResponse.Chunked list) {
-                return list.withWarnings(warnings);
-            }
-            return response instanceof ApiResponse.Buffered buffered
-                    ? buffered.withWarnings(warnings)
-                    : response;
-        } catch (ApiException e) {
-            return e.status().toResponse().withWarnings(warnings);
-        }
+        applied.ifPresent(version -> version.warnings().forEach(ResponseWarnings::add));
     }
 
     /**

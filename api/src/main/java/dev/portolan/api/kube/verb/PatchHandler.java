@@ -3,6 +3,7 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.patch.StrategicMergePatch;
 import dev.portolan.api.protocol.ApiErrors;
@@ -14,6 +15,7 @@ import dev.portolan.model.patch.JsonMergePatch;
 import dev.portolan.model.patch.JsonPatch;
 import dev.portolan.model.patch.PatchResult;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -66,7 +68,12 @@ public final class PatchHandler {
 
     private static ObjectMutation parsePatch(ResourceRequest request, String mediaType) {
         ServedKind kind = request.requestedKind();
-        JsonNode patch = RequestBodyParser.parseJson(request.request());
+        List<String> duplicates = new ArrayList<>();
+        JsonNode patch = RequestBodyParser.parsePatch(request.request(), duplicates);
+        if (mediaType.equals(JSON_PATCH)) {
+            duplicates.replaceAll(message -> "json patch " + message);
+        }
+        FieldValidation.report(duplicates, request.request());
         return switch (mediaType) {
             case JSON_PATCH ->
                     new ObjectMutation(

@@ -2,7 +2,6 @@ package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiErrors;
-import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.query.ContinueToken;
@@ -33,11 +32,12 @@ import java.util.function.Supplier;
 public final class ReadHandler {
     private final ResourceStore store;
     private final InstantSource clock;
-    private final PagedLists pagedLists = new PagedLists();
+    private final PagedLists pagedLists;
 
     public ReadHandler(ResourceStore store, InstantSource clock) {
         this.store = store;
         this.clock = clock;
+        this.pagedLists = new PagedLists(clock);
     }
 
     /** The result of a read, with warnings for the client. */
@@ -97,11 +97,15 @@ public final class ReadHandler {
     private ReadResult<ResourceList> readAll(
             ResourceRequest resourceRequest, Optional<ContinueToken> after) {
         Optional<Revision> exact =
-                after.map(ContinueToken::revision)
+                after.flatMap(ContinueToken::exactRevision)
                         .or(() -> ResourceVersionOptions.exactRevision(resourceRequest.request()));
         if (exact.isPresent()) {
             return new ReadResult<>(
-                    listAt(resourceRequest, exact.get(), after.isPresent()), List.of());
+                    store.listAt(
+                            resourceRequest.kind().type(),
+                            resourceRequest.namespace(),
+                            exact.get()),
+                    List.of());
         }
         return readWithFallback(
                 ResourceVersionOptions.consistency(resourceRequest.request()),
@@ -110,23 +114,6 @@ public final class ReadHandler {
                                 resourceRequest.kind().type(),
                                 resourceRequest.namespace(),
                                 consistency));
-    }
-
-    private ResourceList listAt(
-            ResourceRequest resourceRequest, Revision revision, boolean continued) {
-        try {
-            return store.listAt(
-                    resourceRequest.kind().type(), resourceRequest.namespace(), revision);
-        } catch (StoreException e) {
-            if (e.reason() == StoreException.Reason.EXPIRED && continued) {
-                throw new ApiException(
-                        ApiErrors.expired(
-                                "The provided continue parameter is too old to display a consistent"
-                                        + " list result. Start a new list without the continue"
-                                        + " parameter."));
-            }
-            throw e;
-        }
     }
 
     /**

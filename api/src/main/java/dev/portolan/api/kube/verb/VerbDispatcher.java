@@ -67,7 +67,11 @@ public final class VerbDispatcher {
         this.namespaceDeleter = new NamespaceDeleter(store, access, clock);
         AdmissionCheck.ObjectLister objectLister = listerOf(store);
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
-        this.translation = translations.create(store, dynamicAdmission.kinds(), this::handle);
+        this.translation =
+                translations.create(
+                        store,
+                        dynamicAdmission.kinds(),
+                        request -> ResponseWarnings.collect(() -> handle(request)));
         this.copies = new OverriddenCopyCheck(authorizer, dynamic);
         AdmissionPipeline pipeline =
                 new AdmissionPipeline(
@@ -153,12 +157,10 @@ public final class VerbDispatcher {
         if (mayCreate(resourceRequest)) {
             translation.beforeCreate(resourceRequest.caller(), resourceRequest.namespace());
         }
-        return CustomResourceRules.serve(
-                resourceRequest,
-                () ->
-                        resourceRequest.name().isEmpty()
-                                ? handleCollection(resourceRequest)
-                                : handleObject(resourceRequest));
+        CustomResourceRules.begin(resourceRequest);
+        return resourceRequest.name().isEmpty()
+                ? handleCollection(resourceRequest)
+                : handleObject(resourceRequest);
     }
 
     /**

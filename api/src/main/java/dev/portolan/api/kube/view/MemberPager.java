@@ -26,6 +26,7 @@ import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.view.MemberObjectSource;
 
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -126,7 +127,8 @@ final class MemberPager {
                         Optional.of(cursor.after())
                                 .filter(token -> !token.isEmpty())
                                 .map(ContinueToken::parse),
-                        limit);
+                        limit,
+                        Instant.EPOCH);
         return new Part(page.items(), page.next().map(ContinueToken::toString).orElse(""));
     }
 
@@ -225,7 +227,10 @@ final class MemberPager {
                                     .getBytes(UTF_8),
                             request.request().path().getBytes(UTF_8));
             return new ContinueToken(
-                    REVISION, Namespace.NONE, Base64.getUrlEncoder().encodeToString(sealed));
+                    REVISION,
+                    Instant.EPOCH,
+                    Namespace.NONE,
+                    Base64.getUrlEncoder().encodeToString(sealed));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot seal a continue token", e);
         }

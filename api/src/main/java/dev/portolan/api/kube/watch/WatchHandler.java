@@ -5,6 +5,7 @@ import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
+import dev.portolan.api.schema.AppliedVersion;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -68,7 +69,8 @@ public final class WatchHandler {
                                                 ? ReadConsistency.LINEARIZABLE
                                                 : ReadConsistency.LOCAL));
         return new ApiResponse.Stream(
-                ApiResponse.JSON, new WatchStream(source, clock, options, renderer, initial));
+                new WatchStream(source, clock, options, renderer, initial),
+                kind.applied().map(AppliedVersion::warnings).orElse(List.of()));
     }
 
     /**

@@ -24,6 +24,13 @@ public final class AppliedColumns {
         for (JsonNode column : declared) {
             String type = column.path("type").asText();
             String path = column.path("jsonPath").asText();
+            JsonPath parsed;
+            try {
+                parsed = JsonPath.parse(path);
+            } catch (IllegalArgumentException e) {
+                // Kubernetes accepts any path, and serves the columns before a malformed one.
+                break;
+            }
             String fallback = "Custom resource definition column (in JSONPath format): " + path;
             columns.add(
                     new PrinterColumn(
@@ -32,7 +39,12 @@ public final class AppliedColumns {
                             column.path("format").asText(),
                             column.path("priority").asInt(),
                             column.path("description").asText(fallback),
-                            cells(path, type)));
+                            (object, now) ->
+                                    parsed.select(object.node()).stream()
+                                            .filter(value -> !value.isMissingNode())
+                                            .findFirst()
+                                            .map(value -> cell(value, type, now))
+                                            .orElse(NullNode.getInstance())));
         }
         if (declared.isEmpty()) {
             PrinterColumn age = TableCells.AGE;
@@ -43,26 +55,15 @@ public final class AppliedColumns {
         return columns;
     }
 
-    private static PrinterColumn.CellFunction cells(String text, String type) {
-        try {
-            JsonPath path = JsonPath.parse(text);
-            return (object, now) ->
-                    path.first(object.node())
-                            .map(value -> cell(value, type, now))
-                            .orElse(NullNode.getInstance());
-        } catch (IllegalArgumentException e) {
-            // Kubernetes accepts any path. One that we cannot read must not keep the kind unserved.
-            return (_, _) -> TextNode.valueOf("<unsupported JSONPath>");
-        }
-    }
-
     /** Text is shortened, because each of many columns could repeat the whole object. */
     private static JsonNode cell(JsonNode value, String type, Instant now) {
         return switch (type) {
             case "string" ->
-                    TextNode.valueOf(
-                            MessageText.abbreviate(
-                                    value.isTextual() ? value.asText() : value.toString()));
+                    value.isNull()
+                            ? TextNode.valueOf("<no value>")
+                            : TextNode.valueOf(
+                                    MessageText.abbreviate(
+                                            value.isTextual() ? value.asText() : value.toString()));
             case "integer" ->
                     value.isNumber() ? LongNode.valueOf(value.longValue()) : NullNode.getInstance();
             case "number" -> value.isNumber() ? value : NullNode.getInstance();

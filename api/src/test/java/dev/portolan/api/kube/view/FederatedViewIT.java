@@ -7,6 +7,7 @@ import static dev.portolan.api.kube.view.ViewFixture.PODS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.query.ContinueToken;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +116,22 @@ class FederatedViewIT {
                 assertThat(events).containsExactly("DELETED gone", "ADDED new", "ADDED a.alpha"));
         view.create(PODS, pod.formatted("later"));
         await().untilAsserted(() -> assertThat(events).endsWith("ADDED later", "BOOKMARK "));
+    }
+
+    @Test
+    void aPageOfALostVersionHasASuccessor() {
+        List.of("a", "b")
+                .forEach(name -> members.putPod("alpha", "default", name, "Deployment", "web"));
+        var lost =
+                new ContinueToken(
+                        ViewCache.FIRST_REVISION.next().next(),
+                        Instant.parse("2100-01-01T00:00:00Z"),
+                        Namespace.of("default"),
+                        "a.alpha");
+
+        String successor = view.get(ANN, PODS + "?continue=" + lost).text("metadata", "continue");
+
+        assertThat(view.names(ANN, PODS + "?continue=" + successor)).containsExactly("b.alpha");
     }
 
     @Test
