@@ -93,8 +93,11 @@ public final class OidcTokenVerifier implements AutoCloseable {
     private AuthenticationResult verify(SignedJWT jwt) {
         try {
             JWTClaimsSet claims = processor.process(jwt, null);
+            var identity = new UserIdentity(user(claims), groups(claims)).withAuthenticatedGroup();
             return new AuthenticationResult.Authenticated(
-                    new UserIdentity(user(claims), groups(claims)).withAuthenticatedGroup());
+                    claims.getJWTID() == null
+                            ? identity
+                            : identity.withDetail("credential-id", "JTI=" + claims.getJWTID()));
         } catch (BadJOSEException | JOSEException | ParseException e) {
             return new AuthenticationResult.Rejected("the ID token is refused: " + e.getMessage());
         }

@@ -1,5 +1,8 @@
 package dev.portolan.api.security;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -13,6 +16,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.GeneralName;
 
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -173,7 +177,16 @@ public final class RequestAuthenticator {
         }
         return new AuthenticationResult.Authenticated(
                 new UserIdentity(names.getFirst(), attributeValues(subject, BCStyle.O))
-                        .withAuthenticatedGroup());
+                        .withAuthenticatedGroup()
+                        .withDetail("credential-id", "X509SHA256=" + fingerprint(certificate)));
+    }
+
+    private static HashCode fingerprint(X509Certificate certificate) {
+        try {
+            return Hashing.sha256().hashBytes(certificate.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("cannot encode a verified certificate", e);
+        }
     }
 
     /**

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -85,12 +86,8 @@ public final class ServiceAccountTokens {
 
     private record Signed(Document claims, TlsIdentity signer) {}
 
-    /**
-     * A valid token.
-     *
-     * @param uid the UID of the ServiceAccount
-     */
-    public record Verified(UserIdentity identity, String uid, List<String> audiences) {}
+    /** A valid token. */
+    public record Verified(UserIdentity identity, List<String> audiences) {}
 
     public ServiceAccountTokens(
             CertificateAuthority authority,
@@ -126,6 +123,7 @@ public final class ServiceAccountTokens {
                                 UserIdentity.serviceAccount(namespace, account.key().name()).user())
                         .put("iat", clock.instant().getEpochSecond())
                         .put("exp", expiry.getEpochSecond())
+                        .put("jti", UUID.randomUUID().toString())
                         .put(REVISION_CLAIM, store.revision().value());
         claims.set("aud", Json.array(audiences));
         ObjectNode objects = claims.putObject(OBJECTS_CLAIM).put("namespace", namespace.name());
@@ -198,8 +196,18 @@ public final class ServiceAccountTokens {
             return Optional.empty();
         }
         JsonNode account = objects.path(claimOf(ResourceType.SERVICE_ACCOUNTS));
-        var identity = UserIdentity.serviceAccount(namespace, account.path("name").asText());
-        return Optional.of(new Verified(identity, account.path("uid").asText(), shared));
+        var named = UserIdentity.serviceAccount(namespace, account.path("name").asText());
+        UserIdentity identity =
+                new UserIdentity(
+                                named.user(),
+                                named.groups(),
+                                account.path("uid").asText(),
+                                Map.of())
+                        .withDetail("credential-id", "JTI=" + claims.text("jti"));
+        for (var field : objects.path(claimOf(ResourceType.PODS)).properties()) {
+            identity = identity.withDetail("pod-" + field.getKey(), field.getValue().asText());
+        }
+        return Optional.of(new Verified(identity, shared));
     }
 
     /**

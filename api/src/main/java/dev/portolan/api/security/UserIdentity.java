@@ -1,9 +1,14 @@
 package dev.portolan.api.security;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.access.UserInfo;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -11,8 +16,12 @@ import java.util.stream.Stream;
  *
  * @param user the common name of the client certificate, or the token's user
  * @param groups the organizations of the client certificate, or the token's groups
+ * @param uid the UID of the ServiceAccount, or empty
+ * @param extra details of the credential, which only admission and reviews see
  */
-public record UserIdentity(String user, List<String> groups) implements UserInfo {
+public record UserIdentity(
+        String user, List<String> groups, String uid, Map<String, List<String>> extra)
+        implements UserInfo {
 
     /** The group that every authenticated user belongs to. */
     public static final String AUTHENTICATED_GROUP = "system:authenticated";
@@ -35,6 +44,31 @@ public record UserIdentity(String user, List<String> groups) implements UserInfo
             throw new IllegalArgumentException("the user name must not be blank");
         }
         groups = List.copyOf(groups);
+        extra = Map.copyOf(extra);
+    }
+
+    public UserIdentity(String user, List<String> groups) {
+        this(user, groups, "", Map.of());
+    }
+
+    /**
+     * Returns this identity with an entry {@code authentication.kubernetes.io/NAME} in its extra.
+     */
+    UserIdentity withDetail(String name, String value) {
+        var all = new HashMap<>(extra);
+        all.put("authentication.kubernetes.io/" + name, List.of(value));
+        return new UserIdentity(user, groups, uid, all);
+    }
+
+    /** Returns the UserInfo of {@code authentication.k8s.io/v1}. */
+    public ObjectNode toUserInfo() {
+        ObjectNode json = Json.mapper().createObjectNode().put("username", user);
+        if (!uid.isEmpty()) {
+            json.put("uid", uid);
+        }
+        extra.forEach(
+                (key, values) -> json.withObjectProperty("extra").set(key, Json.array(values)));
+        return json.set("groups", Json.array(groups));
     }
 
     /** Returns this identity with the group {@code system:authenticated} added. */
@@ -43,7 +77,9 @@ public record UserIdentity(String user, List<String> groups) implements UserInfo
                 ? this
                 : new UserIdentity(
                         user,
-                        Stream.concat(groups.stream(), Stream.of(AUTHENTICATED_GROUP)).toList());
+                        Stream.concat(groups.stream(), Stream.of(AUTHENTICATED_GROUP)).toList(),
+                        uid,
+                        extra);
     }
 
     /**

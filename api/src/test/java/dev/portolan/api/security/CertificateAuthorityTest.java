@@ -3,6 +3,8 @@ package dev.portolan.api.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.Hashing;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,8 +91,16 @@ class CertificateAuthorityTest {
                 .isEqualTo(
                         new AuthenticationResult.Authenticated(
                                 new UserIdentity(
-                                        "alice",
-                                        List.of("admins", "dev, team", "system:authenticated"))));
+                                                "alice",
+                                                List.of(
+                                                        "admins",
+                                                        "dev, team",
+                                                        "system:authenticated"))
+                                        .withDetail(
+                                                "credential-id",
+                                                "X509SHA256="
+                                                        + Hashing.sha256()
+                                                                .hashBytes(client.getEncoded()))));
     }
 
     @Test

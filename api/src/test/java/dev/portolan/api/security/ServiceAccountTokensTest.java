@@ -78,6 +78,19 @@ class ServiceAccountTokensTest {
     }
 
     @Test
+    void namesItsServiceAccountItsPodAndItself() {
+        String token = issue(Optional.of(create(store, ResourceType.PODS, "2")));
+
+        UserIdentity identity = node(NOW).verify(token, API).orElseThrow().identity();
+
+        assertThat(identity.uid()).isEqualTo("1");
+        assertThat(identity.extra())
+                .containsEntry("authentication.kubernetes.io/pod-name", List.of("web"))
+                .containsEntry("authentication.kubernetes.io/pod-uid", List.of("2"))
+                .containsKey("authentication.kubernetes.io/credential-id");
+    }
+
+    @Test
     void endsAtTheMaximumLifetimeWhateverItsExpiry() {
         String token = node(NOW).issue(account, Optional.empty(), API, NOW.plusSeconds(1L << 32));
 

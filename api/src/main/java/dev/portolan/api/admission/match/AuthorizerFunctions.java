@@ -114,8 +114,12 @@ final class AuthorizerFunctions {
                                 namespace(check.get("namespace")),
                                 check.get("name"))
                         : new AccessRequest.NonResource(a.text(1), check.get("path"));
-        boolean allowed = check.rbac().allows(check.user(), access);
-        return new Decision(allowed, allowed ? "RBAC: allowed to " + access : "");
+        // Only allows() ties an open stream to the grant.
+        return check.rbac()
+                .findGrant(check.user(), access)
+                .filter(_ -> check.rbac().allows(check.user(), access))
+                .map(grant -> new Decision(true, "RBAC: allowed by " + grant.source()))
+                .orElse(new Decision(false, ""));
     }
 
     private static Namespace namespace(String name) {

@@ -10,7 +10,6 @@ import com.google.common.base.Suppliers;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.HashMap;
@@ -82,9 +81,7 @@ public final class MatchedRequest {
         putUnlessEmpty(json, "name", request.key().name());
         putUnlessEmpty(json, "namespace", request.namespace().name());
         json.put("operation", request.operation().name());
-        json.putObject("userInfo")
-                .put("username", request.caller().user())
-                .set("groups", Json.array(request.caller().groups()));
+        json.set("userInfo", request.caller().toUserInfo());
         json.put("dryRun", request.dryRun());
         return json.set("options", request.options().get());
     }

@@ -141,10 +141,7 @@ public final class AccessReviewHandler {
     }
 
     private static ApiResponse reviewIdentity(ObjectNode review, UserIdentity caller) {
-        ObjectNode user =
-                review.putObject("status").putObject("userInfo").put("username", caller.user());
-        ArrayNode groups = user.putArray("groups");
-        caller.groups().forEach(groups::add);
+        review.putObject("status").set("userInfo", caller.toUserInfo());
         return ApiResponse.json(201, review);
     }
 

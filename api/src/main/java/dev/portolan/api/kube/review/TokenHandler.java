@@ -220,15 +220,12 @@ public final class TokenHandler {
                 review.put("apiVersion", GROUP + "/v1")
                         .put("kind", "TokenReview")
                         .putObject("status");
-        ObjectNode user = status.putObject("user");
         if (verified.isEmpty()) {
-            status.put("error", "invalid bearer token");
+            status.put("error", "invalid bearer token").putObject("user");
         } else {
             status.put("authenticated", true)
                     .set("audiences", Json.array(verified.get().audiences()));
-            user.put("username", verified.get().identity().user())
-                    .set("groups", Json.array(verified.get().identity().groups()));
-            ResponseJson.putUnlessEmpty(user, "uid", verified.get().uid());
+            status.set("user", verified.get().identity().toUserInfo());
         }
         return ApiResponse.json(201, review);
     }
@@ -241,7 +238,7 @@ public final class TokenHandler {
                                 instanceof AuthenticationResult.Authenticated(UserIdentity identity)
                 ? Optional.of(
                         new ServiceAccountTokens.Verified(
-                                identity, "", List.of(ServiceAccountTokens.API_AUDIENCE)))
+                                identity, List.of(ServiceAccountTokens.API_AUDIENCE)))
                 : Optional.empty();
     }
 }
