@@ -117,7 +117,9 @@ final class AuditEvent implements RequestAudit {
 
     @Override
     public synchronized void addAnnotation(String key, String value) {
-        if (!event.path("annotations").has(key)) {
+        boolean logsBody = config.level() != Level.Metadata && info.resource().isPresent();
+        if (!event.path("annotations").has(key)
+                && (logsBody || !key.startsWith(AuditAnnotations.WEBHOOK_PATCH))) {
             annotate(key, value);
         }
     }

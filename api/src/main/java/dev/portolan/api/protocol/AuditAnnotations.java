@@ -10,6 +10,11 @@ public final class AuditAnnotations {
     /** The key of the authorizer's decision, which is {@code allow} or {@code forbid}. */
     public static final String DECISION = "authorization.k8s.io/decision";
 
+    /**
+     * The prefix of the keys of webhooks' patches, which are logged only with the request's body.
+     */
+    public static final String WEBHOOK_PATCH = "patch.webhook.admission.k8s.io/";
+
     private static final ScopedValue<BiConsumer<String, String>> CURRENT =
             ScopedValue.newInstance();
 

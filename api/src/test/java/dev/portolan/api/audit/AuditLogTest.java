@@ -127,6 +127,33 @@ class AuditLogTest {
                 .isEqualTo(AuditPolicy.Level.Metadata);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/api/v1/configmaps,true",
+        "/api/v1/secrets,false",
+        "/portolan.v1.Service/Call,false"
+    })
+    void logsAWebhooksPatchOnlyWithTheBody(String path, boolean logged) {
+        List<String> lines = new ArrayList<>();
+        RequestAudit audit =
+                AuditLog.of(policy("{level: Request}"), lines::add, InstantSource.system())
+                        .begin(
+                                new AuditedRequest(
+                                        "POST",
+                                        path,
+                                        "",
+                                        MultiMap.caseInsensitiveMultiMap(),
+                                        null,
+                                        _ -> {}),
+                                new AuthenticationResult.Authenticated(
+                                        new UserIdentity("alice", List.of())));
+
+        audit.addAnnotation("patch.webhook.admission.k8s.io/round_0_index_0", "content");
+        audit.completed(201);
+
+        assertThat(lines.getLast().contains("content")).isEqualTo(logged);
+    }
+
     private static AuditPolicy policy(String rule) {
         return AuditPolicy.parse(
                 "policy.yaml", "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [" + rule + "]");

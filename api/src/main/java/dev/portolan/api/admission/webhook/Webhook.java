@@ -14,12 +14,14 @@ import java.util.Set;
 /**
  * One entry of a webhook configuration.
  *
+ * @param configuration the name of the webhook configuration
  * @param caBundle the trusted certificates as base64 of PEM, or empty for those of the JVM
  * @param reviewVersion the apiVersion of the AdmissionReview
  * @param failsClosed true if the failure policy is {@code Fail}
  * @param reinvocable true if the reinvocation policy is {@code IfNeeded}
  */
 public record Webhook(
+        String configuration,
         String name,
         String url,
         String caBundle,
@@ -36,7 +38,7 @@ public record Webhook(
     public static List<Webhook> callable(Document configuration) {
         return configuration.items("webhooks").stream()
                 .filter(webhook -> webhook.path("clientConfig").hasNonNull("url"))
-                .map(Webhook::read)
+                .map(webhook -> read(configuration.name(), webhook))
                 .toList();
     }
 
@@ -47,7 +49,7 @@ public record Webhook(
                 webhook.path("matchConditions"));
     }
 
-    private static Webhook read(JsonNode webhook) {
+    private static Webhook read(String configuration, JsonNode webhook) {
         String version =
                 webhook.path("admissionReviewVersions")
                         .valueStream()
@@ -56,6 +58,7 @@ public record Webhook(
                         .findFirst()
                         .orElse("v1");
         return new Webhook(
+                configuration,
                 webhook.path("name").asText(),
                 webhook.at("/clientConfig/url").asText(),
                 webhook.at("/clientConfig/caBundle").asText(""),

@@ -12,6 +12,7 @@ import dev.portolan.api.admission.match.MatchedRequest;
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.AuditAnnotations;
+import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.cel.CelBudget;
@@ -42,6 +43,8 @@ public final class WebhookDispatcher {
      */
     private static final Duration MAX_MUTATION_TIME = Duration.ofSeconds(34);
 
+    private static final String MUTATION_KEY = "mutation.webhook.admission.k8s.io/";
+    private static final String VALIDATION_KEY = "validating.webhook.admission.k8s.io/";
     private static final int MAX_AUDIT_ANNOTATIONS = 32;
     private static final double FAILURE_LINES_PER_SECOND = 5;
 
@@ -79,7 +82,15 @@ public final class WebhookDispatcher {
             Optional<MatchedRequest> matched = isDue ? select(webhook, request) : Optional.empty();
             if (matched.isPresent()) {
                 requireTimeLeft(deadlineNanos, webhook);
-                Optional<ObjectNode> patched = patch(webhook, matched.get());
+                String position = "round_" + step / webhooks.size() + "_index_" + index;
+                Optional<ObjectNode> patched = Optional.empty();
+                try {
+                    patched = patch(webhook, matched.get(), position);
+                } finally {
+                    AuditAnnotations.add(
+                            MUTATION_KEY + position,
+                            describe(webhook).put("mutated", patched.isPresent()).toString());
+                }
                 if (patched.isPresent()) {
                     request = request.withObject(restoreDefaults.apply(patched.get()));
                     changes++;
@@ -104,7 +115,11 @@ public final class WebhookDispatcher {
                             .ifPresent(matched -> calls.add(new WebhookCall(webhook, matched))));
             for (WebhookCall call : calls) {
                 try {
-                    var _ = finish(call, false);
+                    var _ =
+                            finish(
+                                    call,
+                                    false,
+                                    VALIDATION_KEY + "round_0_index_" + calls.indexOf(call));
                 } catch (ApiException e) {
                     denials.add(e);
                 }
@@ -146,11 +161,17 @@ public final class WebhookDispatcher {
         }
     }
 
-    private Optional<ObjectNode> patch(Webhook webhook, MatchedRequest matched) {
+    private static ObjectNode describe(Webhook webhook) {
+        return ResponseJson.newObject()
+                .put("configuration", webhook.configuration())
+                .put("webhook", webhook.name());
+    }
+
+    private Optional<ObjectNode> patch(Webhook webhook, MatchedRequest matched, String position) {
         Optional<JsonNode> patch;
         try (var call = new WebhookCall(webhook, matched)) {
             patch =
-                    finish(call, true)
+                    finish(call, true, MUTATION_KEY + position)
                             .map(WebhookResponse::patch)
                             .filter(operations -> !operations.isEmpty());
         }
@@ -164,6 +185,12 @@ public final class WebhookDispatcher {
                             + "\" attempted to modify the object, which is not supported for this"
                             + " operation");
         }
+        AuditAnnotations.add(
+                AuditAnnotations.WEBHOOK_PATCH + position,
+                describe(webhook)
+                        .<ObjectNode>set("patch", patch.get())
+                        .put("patchType", "JSONPatch")
+                        .toString());
         return switch (JsonPatch.applyLeniently(object.deepCopy(), patch.get())) {
             case PatchResult.Patched(ObjectNode patched) ->
                     patched.equals(object)
@@ -182,7 +209,7 @@ public final class WebhookDispatcher {
      * Returns the response of a webhook that allows the request, or empty if its failure is
      * ignored.
      */
-    private Optional<WebhookResponse> finish(WebhookCall call, boolean mutating) {
+    private Optional<WebhookResponse> finish(WebhookCall call, boolean mutating, String auditKey) {
         Webhook webhook = call.webhook();
         WebhookResponse response;
         try {
@@ -193,9 +220,7 @@ public final class WebhookDispatcher {
                 throw internalError(
                         "failed calling webhook \"" + webhook.name() + "\": " + e.getMessage());
             }
-            AuditAnnotations.add(
-                    "failed-open.admission.portolan.dev/" + webhook.name(),
-                    String.valueOf(e.getMessage()));
+            AuditAnnotations.add("failed-open." + auditKey, webhook.name());
             return Optional.empty();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
