@@ -1,5 +1,5 @@
 # The validation of admission policies and webhook configurations. RuleSyntax describes the format.
-# ExpressionCheck compiles their expressions afterwards.
+# ExpressionCheck compiles their expressions.
 
 # Matching
 v1.MatchResources:

@@ -179,6 +179,9 @@ schemasOfSpec:
   - {type: integer, default: 1, x-kubernetes-validations: [{rule: self > 1}]}
   - {type: integer, x-kubernetes-validations: [{rule: ""}]}
   - {type: integer, x-kubernetes-validations: [{rule: "self >"}]}
+  - {type: integer, x-kubernetes-validations: [{rule: "[self, 'a'].size() > 0"}]}
+  - {type: integer, x-kubernetes-validations: [{rule: "[self, 1].sort() == [1, 1]"}]}
+  - {type: string, x-kubernetes-validations: [{rule: "self.matches('(')"}]}
   - {type: integer, x-kubernetes-validations: [{rule: self}]}
   - {type: integer, x-kubernetes-validations: [{rule: "self == 'a'"}]}
   - {type: integer, x-kubernetes-validations: [{rule: self > 1}, {rule: self > 1}]}

@@ -112,6 +112,21 @@ public final class CelEnvironment {
      * @throws CelException with the position and the reason, if the text does not compile
      */
     public CelProgram compile(String text) {
+        return new CelProgram(text, check(text), variables, functions);
+    }
+
+    /**
+     * Compiles an expression of a Kubernetes kind, and refuses what kube-apiserver refuses.
+     *
+     * @throws CelException with the reason
+     */
+    public CelProgram compileStrictly(String text) {
+        CelAbstractSyntaxTree checked = check(text);
+        new StrictCheck(checked).run();
+        return new CelProgram(text, checked, variables, functions);
+    }
+
+    private CelAbstractSyntaxTree check(String text) {
         CelCompiler compiler = newCompiler();
         CelAbstractSyntaxTree parsed = parse(compiler, text);
         var nodes = CelNavigableAst.fromAst(parsed).getRoot().allNodes();
@@ -121,7 +136,7 @@ public final class CelEnvironment {
                             + MAX_COMPUTED_MAPS
                             + " maps with computed keys");
         }
-        return new CelProgram(text, syntaxTree(compiler.check(parsed)), variables, functions);
+        return syntaxTree(compiler.check(parsed));
     }
 
     /**

@@ -10,6 +10,16 @@ public sealed interface ValueType {
     /** Any value. The expression is checked when it runs. */
     ValueType DYN = Scalar.DYN;
 
+    /** Returns the type of a string with an OpenAPI format. */
+    static ValueType ofString(String format) {
+        return switch (format) {
+            case "byte" -> Scalar.BYTES;
+            case "duration" -> Scalar.DURATION;
+            case "date", "date-time" -> Scalar.TIMESTAMP;
+            default -> Scalar.STRING;
+        };
+    }
+
     /** The types without parts. JSON holds bytes in base64 and timestamps as RFC 3339 has them. */
     enum Scalar implements ValueType {
         DYN,

@@ -97,7 +97,6 @@ public final class DynamicAdmission {
      */
     public void validate(AdmissionRequest request) {
         if (isConfiguration(request)) {
-            ExpressionCheck.require(request);
             ParamAccessCheck.require(request, context);
         }
         if (isExempt(request)) {

@@ -1,15 +1,11 @@
 package dev.portolan.api.admission.dynamic;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import dev.portolan.api.admission.match.AdmissionExpression;
-import dev.portolan.api.admission.match.AdmissionRequest;
 import dev.portolan.api.admission.policy.AdmissionPolicy;
 import dev.portolan.api.admission.webhook.Webhook;
-import dev.portolan.api.protocol.ApiErrors;
-import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
@@ -21,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The check that the expressions of an admission policy or a webhook configuration compile. */
-final class ExpressionCheck {
+public final class ExpressionCheck {
     /** Bounds the time that a write takes, and that each node needs to compile the object again. */
     private static final int MAX_EXPRESSIONS = 1_000;
 
@@ -29,26 +25,15 @@ final class ExpressionCheck {
 
     private ExpressionCheck() {}
 
-    /**
-     * Checks a write of an admission kind.
-     *
-     * @throws ApiException 422 with the errors of the compiler
-     */
-    static void require(AdmissionRequest request) {
-        if (request.object().get() instanceof ObjectNode object) {
-            String field = object.has("webhooks") ? "webhooks" : "spec";
-            List<StatusCause> causes =
-                    object.path(field).equals(request.oldObject().get().path(field))
-                            ? List.of()
-                            : problems(request.key().type(), Document.wrap(object), field);
-            if (!causes.isEmpty()) {
-                throw ApiErrors.invalid(
-                        request.kind().group(),
-                        request.kind().kind(),
-                        request.key().name(),
-                        causes);
-            }
-        }
+    /** Returns the errors of the compiler. The object may be of any type, and otherwise invalid. */
+    public static List<StatusCause> causes(
+            ResourceType type, Document object, Optional<Document> old) {
+        String field = object.has("webhooks") ? "webhooks" : "spec";
+        return !type.group().equals(ResourceType.ADMISSION_GROUP)
+                        || old.filter(stored -> stored.at(field).equals(object.at(field)))
+                                .isPresent()
+                ? List.of()
+                : problems(type, object, field);
     }
 
     private static List<StatusCause> problems(ResourceType type, Document object, String field) {
@@ -69,7 +54,10 @@ final class ExpressionCheck {
         }
         List<StatusCause> causes = new ArrayList<>();
         if (type.equals(ResourceType.ADMISSION_POLICIES)) {
-            checkPolicy(AdmissionPolicy.compile(object), causes);
+            // An invalid selector cannot be read.
+            Document unselective =
+                    object.edit(root -> root.withObject("/spec").remove("matchConstraints"));
+            checkPolicy(AdmissionPolicy.compile(unselective), causes);
         }
         List<JsonNode> webhooks = object.items("webhooks");
         for (int i = 0; i < webhooks.size(); i++) {
@@ -110,7 +98,8 @@ final class ExpressionCheck {
         for (int i = 0; i < items.size(); i++) {
             Optional<AdmissionExpression> expression = expressionOf.apply(items.get(i));
             Optional<String> problem = expression.flatMap(AdmissionExpression::problem);
-            if (problem.isPresent()) {
+            // A blank expression is reported as missing.
+            if (problem.isPresent() && !expression.orElseThrow().text().isEmpty()) {
                 TextNode text = TextNode.valueOf(expression.orElseThrow().text());
                 causes.add(StatusCause.invalid(path.formatted(i), text + ": " + problem.get()));
             }

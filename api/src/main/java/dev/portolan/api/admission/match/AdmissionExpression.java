@@ -65,7 +65,14 @@ public final class AdmissionExpression {
                             Map.entry("finalizers", TEXTS)));
     private static final ValueType NAMESPACE =
             new ValueType.ObjectOf(
-                    Map.of("metadata", METADATA, "spec", ValueType.DYN, "status", ValueType.DYN));
+                    Map.of(
+                            "metadata",
+                            METADATA,
+                            "spec",
+                            new ValueType.ObjectOf(Map.of("finalizers", TEXTS)),
+                            "status",
+                            new ValueType.ObjectOf(
+                                    Map.of("phase", TEXT, "conditions", ValueType.DYN))));
 
     /** The variables of every admission expression. */
     public static final CelEnvironment ENVIRONMENT =
@@ -105,7 +112,7 @@ public final class AdmissionExpression {
             CelEnvironment environment, JsonNode source, String... resultTypes) {
         String text = source.asText().strip();
         try {
-            CelProgram program = environment.compile(text);
+            CelProgram program = environment.compileStrictly(text);
             if (resultTypes.length == 0
                     || List.of(resultTypes).contains(program.resultTypeName())) {
                 return new AdmissionExpression(text, Optional.of(program), Optional.empty());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
+import dev.portolan.api.admission.dynamic.ExpressionCheck;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiErrors;
@@ -279,6 +280,7 @@ final class AdmissionPipeline {
         validation.causes().stream()
                 .filter(cause -> isCustom || !reportedFields.contains(cause.field()))
                 .forEach(causes::add);
+        causes.addAll(ExpressionCheck.causes(kind.type(), document, old));
         rejectIfInvalid(kind, document, causes);
         return new AdmittedObject(document, validation.warnings());
     }

@@ -75,7 +75,7 @@ record ValidationRule(
     private static Compiled compile(
             CelEnvironment environment, JsonNode text, String type, String subject) {
         try {
-            CelProgram program = environment.compile(text.asText());
+            CelProgram program = environment.compileStrictly(text.asText());
             return program.resultTypeName().equals(type)
                     ? new Compiled(Optional.of(program), Optional.empty())
                     : Compiled.failed(subject + " must evaluate to a " + type);
@@ -90,13 +90,7 @@ record ValidationRule(
             case "boolean" -> ValueType.Scalar.BOOL;
             case "integer" -> ValueType.Scalar.INT;
             case "number" -> ValueType.Scalar.DOUBLE;
-            case "string" ->
-                    switch (schema.json().path("format").asText()) {
-                        case "byte" -> ValueType.Scalar.BYTES;
-                        case "duration" -> ValueType.Scalar.DURATION;
-                        case "date", "date-time" -> ValueType.Scalar.TIMESTAMP;
-                        default -> STRING;
-                    };
+            case "string" -> ValueType.ofString(schema.json().path("format").asText());
             case "array" -> {
                 StructuralSchema items = schema.items();
                 yield new ValueType.ListOf(
