@@ -54,6 +54,8 @@ public final class ApiControllers {
                                 _ -> new StorageVersionMigrator(store, kinds))
                         .partitionedBy(ResourceKey::type),
                 Controller.of(
+                        "policy-types", PER_NAMESPACE, _ -> new PolicyTypeChecker(store, kinds)),
+                Controller.of(
                         "role-aggregation",
                         PER_NAMESPACE,
                         _ -> new RoleAggregationController(store, resolver)));

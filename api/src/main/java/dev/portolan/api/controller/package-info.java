@@ -1,6 +1,7 @@
 /**
  * The controllers that the Kubernetes API itself needs, in the role of kube-controller-manager:
- * garbage collection, default ServiceAccounts and ClusterRole aggregation. They run on the leader.
+ * garbage collection, default ServiceAccounts, ClusterRole aggregation and the type check of
+ * admission policies. They run on the leader.
  */
 @NullMarked
 package dev.portolan.api.controller;

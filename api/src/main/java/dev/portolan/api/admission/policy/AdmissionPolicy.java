@@ -56,12 +56,18 @@ public record AdmissionPolicy(
 
     /** Compiles a policy. Each expression keeps its own compilation error. */
     public static AdmissionPolicy compile(Document policy) {
+        return compile(policy, ValueType.DYN, ValueType.DYN);
+    }
+
+    /** Compiles a policy for objects and parameters of the given types. */
+    public static AdmissionPolicy compile(Document policy, ValueType object, ValueType params) {
         JsonNode spec = policy.at("spec");
         Optional<ParamKind> paramKind = ParamKind.of(policy);
-        CelEnvironment base =
-                paramKind.isPresent()
-                        ? AdmissionExpression.ENVIRONMENT.withVariable("params")
-                        : AdmissionExpression.ENVIRONMENT;
+        CelEnvironment typed =
+                AdmissionExpression.ENVIRONMENT
+                        .withVariable("object", object)
+                        .withVariable("oldObject", object);
+        CelEnvironment base = paramKind.isPresent() ? typed.withVariable("params", params) : typed;
         CelEnvironment authorizing = AdmissionExpression.withAuthorizer(base);
         List<Named> variables = new ArrayList<>();
         for (JsonNode variable : spec.path("variables")) {
