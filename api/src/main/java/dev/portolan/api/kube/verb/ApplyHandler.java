@@ -193,7 +193,7 @@ final class ApplyHandler {
                         old,
                         conversion.toStored(applied.mutableCopy()),
                         conversion.toStored(config.deepCopy()));
-        authored = dynamicAdmission.mutate(request, authored, Optional.of(current));
+        authored = dynamicAdmission.mutate(request, authored, Optional.of(current), now).object();
         ObjectNode next = MetadataRules.prepareForUpdate(request, request.key(), old, authored);
         copyManagedFields(next, applied);
         KindNormalizer.normalize(request.kind(), next);

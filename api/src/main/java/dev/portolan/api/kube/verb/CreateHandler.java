@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.protocol.ApiErrors;
@@ -74,16 +75,12 @@ final class CreateHandler {
     }
 
     private ApiResponse.Buffered create(ResourceRequest request, ObjectNode body) {
-        String prefix = body.path("metadata").path("generateName").asText();
-        boolean hasName = !body.path("metadata").path("name").asText().isEmpty();
-        if (hasName || prefix.isEmpty()) {
+        if (!needsGeneratedName(body)) {
             return createOnce(request, body);
         }
         for (int attempt = 1; ; attempt++) {
-            ObjectNode candidate = body.deepCopy();
-            candidate.withObject("/metadata").put("name", prefix + randomSuffix());
             try {
-                return createOnce(request, candidate);
+                return createOnce(request, body.deepCopy());
             } catch (ApiException e) {
                 if (!e.status().reason().equals("AlreadyExists")
                         || attempt == OptimisticStore.MAX_ATTEMPTS) {
@@ -96,12 +93,7 @@ final class CreateHandler {
     private ApiResponse.Buffered createOnce(ResourceRequest request, ObjectNode body) {
         Instant now = clock.instant();
         NewObject admitted = admitNew(request, body, now);
-        StoredObject created =
-                persist(
-                        request,
-                        ManagedFieldsUpdater.recordUpdate(
-                                request, Optional.empty(), admitted.content(), now),
-                        admitted.parents());
+        StoredObject created = persist(request, admitted.content(), admitted.parents());
         return new WriteResult(201, created, admitted.warnings()).toResponse(request, now);
     }
 
@@ -117,15 +109,29 @@ final class CreateHandler {
         Map<ResourceKey, Revision> parents = activeParents(request);
         AdmissionPipeline.Decoded decoded =
                 AdmissionPipeline.decode(request.requestedKind(), body, request.request());
-        ObjectNode object =
+        DynamicAdmissionStage.Mutated mutated =
                 dynamicAdmission.mutate(
-                        request, request.conversion().toStored(decoded.object()), Optional.empty());
+                        request,
+                        request.conversion().toStored(decoded.object()),
+                        Optional.empty(),
+                        now);
+        ObjectNode object = mutated.object();
+        if (needsGeneratedName(object)) {
+            object.withObject("/metadata")
+                    .put("name", object.at("/metadata/generateName").asText() + randomSuffix());
+        }
         MetadataRules.prepareForCreate(request.kind(), object, UidGenerator.next(random), now);
         KindNormalizer.normalize(request.kind(), object);
         AdmittedObject admitted =
                 pipeline.admit(request, object, Optional.empty(), decoded.warnings());
-        dynamicAdmission.validate(request, admitted.content(), Optional.empty());
-        return new NewObject(admitted.content(), admitted.warnings(), parents);
+        Document content = mutated.recordOwners().apply(admitted.content());
+        dynamicAdmission.validate(request, content, Optional.empty());
+        return new NewObject(content, admitted.warnings(), parents);
+    }
+
+    private static boolean needsGeneratedName(JsonNode object) {
+        return object.at("/metadata/name").asText("").isEmpty()
+                && !object.at("/metadata/generateName").asText("").isEmpty();
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Longs;
 
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.garbage.OwnerState;
@@ -9,6 +10,7 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
 
 import java.util.ArrayList;
@@ -21,12 +23,14 @@ import java.util.Optional;
  * @param uid the UID precondition, or empty
  * @param resourceVersion the resourceVersion precondition, or empty
  * @param dryRun true to check the request without deleting
+ * @param submitted the other options as the client sent them, for admission
  */
 public record DeleteOptions(
         Optional<PropagationPolicy> propagation,
         String uid,
         String resourceVersion,
-        boolean dryRun) {
+        boolean dryRun,
+        Document submitted) {
     /** The treatment of a deleted object's dependents. The constants are spelled as in the API. */
     public enum PropagationPolicy {
         Background,
@@ -60,7 +64,25 @@ public record DeleteOptions(
                 parsePropagation(policy, body),
                 preconditions.path("uid").asText(),
                 preconditions.path("resourceVersion").asText(),
-                resourceRequest.isDryRun() || parseDryRun(body));
+                resourceRequest.isDryRun() || parseDryRun(body),
+                submitted(resourceRequest.request(), body));
+    }
+
+    private static Document submitted(ApiRequest request, JsonNode body) {
+        ObjectNode options =
+                body instanceof ObjectNode sent ? sent.deepCopy() : ResponseJson.newObject();
+        options.retain(
+                        "gracePeriodSeconds",
+                        "orphanDependents",
+                        "preconditions",
+                        "propagationPolicy")
+                .removeNulls();
+        request.parameter("gracePeriodSeconds")
+                .map(Longs::tryParse)
+                .ifPresent(seconds -> options.put("gracePeriodSeconds", seconds));
+        request.parameter("propagationPolicy")
+                .ifPresent(policy -> options.put("propagationPolicy", policy));
+        return Document.wrap(options);
     }
 
     /**

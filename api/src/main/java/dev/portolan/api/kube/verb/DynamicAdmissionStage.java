@@ -23,6 +23,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.ReservationAnnotation;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -42,15 +43,34 @@ public final class DynamicAdmissionStage {
     }
 
     /**
-     * Returns an authored object with the changes of the mutating webhooks. Defaults that they
-     * leave alone do not become authored. Takes ownership of {@code object}.
+     * An authored object after the mutating webhooks.
+     *
+     * @param recordOwners returns the admitted form of the object with its new managedFields
      */
-    ObjectNode mutate(ResourceRequest request, ObjectNode object, Optional<StoredObject> old) {
+    record Mutated(ObjectNode object, UnaryOperator<Document> recordOwners) {}
+
+    /**
+     * Calls the mutating webhooks. Defaults that they leave alone do not become authored, and no
+     * field manager owns what they add. Takes ownership of {@code object}.
+     */
+    Mutated mutate(
+            ResourceRequest request, ObjectNode object, Optional<StoredObject> old, Instant now) {
+        UnaryOperator<Document> recordOwners =
+                next ->
+                        request.isApply()
+                                ? next
+                                : ManagedFieldsUpdater.recordUpdate(
+                                        request, old.map(StoredObject::content), next, now);
         // A change of the scale is admitted as a Scale, and not again as a change of its parent.
         if (request.isScale()) {
-            return admitScale(request, object, old.orElseThrow());
+            return new Mutated(admitScale(request, object, old.orElseThrow()), recordOwners);
         }
         ServedKind kind = request.kind();
+        Supplier<JsonNode> owners =
+                Suppliers.memoize(() ->
+                        recordOwners
+                                .apply(unmutated(request, object, old))
+                                .at("metadata", "managedFields"));
         UnaryOperator<ObjectNode> serve =
                 authored -> {
                     KindNormalizer.normalize(kind, authored);
@@ -60,17 +80,41 @@ public final class DynamicAdmissionStage {
                                     : KindDefaults.served(kind, document))
                             .mutableCopy();
                 };
-        Supplier<JsonNode> served = () -> withVersion(request, serve.apply(object.deepCopy()), old);
+        Supplier<JsonNode> served =
+                () -> {
+                    Document owned =
+                            ManagedFieldsUpdater.withFields(Document.wrap(object), owners.get());
+                    return withVersion(request, serve.apply(owned.mutableCopy()), old);
+                };
         Optional<JsonNode> changed =
                 admission.mutate(
                         write(request, object, served, old),
                         patched -> serve.apply(decode(request, patched)));
         if (changed.isEmpty()) {
-            return object;
+            return new Mutated(object, recordOwners);
         }
         KindNormalizer.normalize(kind, object);
-        return AuthoredForm.of(
-                kind, Document.wrap(object), (ObjectNode) changed.get(), MissingNode.getInstance());
+        return new Mutated(
+                AuthoredForm.of(
+                        kind,
+                        Document.wrap(object),
+                        (ObjectNode) changed.get(),
+                        MissingNode.getInstance()),
+                next -> ManagedFieldsUpdater.withFields(next, owners.get()));
+    }
+
+    /** Returns what the client itself writes. An apply has already recorded its fields. */
+    private static Document unmutated(
+            ResourceRequest request, ObjectNode object, Optional<StoredObject> old) {
+        ObjectNode next = object.deepCopy();
+        if (old.isPresent() && !request.isApply()) {
+            next =
+                    MetadataRules.prepareForUpdate(
+                            request, old.get().key(), old.get().content(), next);
+        }
+        KindNormalizer.normalize(request.kind(), next);
+        CustomResourceRules.addDefaults(request, next);
+        return SchemaDefaults.apply(request.kind(), Document.wrap(next));
     }
 
     /** Holds a webhook's result to the rules for a request body. */
@@ -110,8 +154,8 @@ public final class DynamicAdmissionStage {
                             admitDelete(
                                     request,
                                     stored,
-                                    new DeleteOptions(
-                                            Optional.empty(), "", "", /* dryRun= */ true)));
+                                    DeleteOptions.of(
+                                            request.asDryRun(), ResponseJson.newObject())));
         }
     }
 
@@ -267,9 +311,7 @@ public final class DynamicAdmissionStage {
     }
 
     private static ObjectNode deleteOptions(DeleteOptions options) {
-        ObjectNode json = options("DeleteOptions", options.dryRun());
-        options.propagation().ifPresent(policy -> json.put("propagationPolicy", policy.name()));
-        return json;
+        return options("DeleteOptions", options.dryRun()).setAll(options.submitted().mutableCopy());
     }
 
     private static ObjectNode options(String kind, boolean dryRun) {

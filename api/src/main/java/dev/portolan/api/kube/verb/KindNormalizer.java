@@ -54,8 +54,10 @@ final class KindNormalizer {
 
     private static void normalizeNamespace(ObjectNode namespace) {
         ObjectNode metadata = (ObjectNode) namespace.get("metadata");
-        MetadataRules.objectField(metadata, "labels")
-                .put("kubernetes.io/metadata.name", metadata.path("name").asText());
+        if (metadata.has("name")) {
+            MetadataRules.objectField(metadata, "labels")
+                    .put("kubernetes.io/metadata.name", metadata.path("name").asText());
+        }
         if (!(namespace.get("status") instanceof ObjectNode)) {
             namespace.putObject("status").put("phase", "Active");
         }

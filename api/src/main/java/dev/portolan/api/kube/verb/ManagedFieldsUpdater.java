@@ -45,6 +45,11 @@ final class ManagedFieldsUpdater {
                                 served,
                                 now)
                         .at("metadata", "managedFields");
+        return withFields(next, managedFields);
+    }
+
+    /** Returns an object with other managedFields, or with none for a missing node. */
+    static Document withFields(Document next, JsonNode managedFields) {
         return next.edit(root -> {
             if (managedFields.isMissingNode()) {
                 root.withObject("/metadata").remove("managedFields");

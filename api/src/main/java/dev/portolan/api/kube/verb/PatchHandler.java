@@ -24,7 +24,7 @@ public final class PatchHandler {
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
-    private static final String APPLY_PATCH = "application/apply-patch+yaml";
+    static final String APPLY_PATCH = "application/apply-patch+yaml";
 
     private final UpdateHandler updateHandler;
     private final ScaleHandler scaleHandler;

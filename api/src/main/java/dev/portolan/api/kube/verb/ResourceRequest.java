@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApiVersions;
@@ -143,6 +144,11 @@ public record ResourceRequest(
                 subresource.isEmpty() ? kind.plural() : kind.plural() + "/" + subresource,
                 kind.type().equals(ResourceType.NAMESPACES) ? Namespace.of(name) : namespace,
                 objectName);
+    }
+
+    boolean isApply() {
+        return method().equals("PATCH")
+                && RequestBodyParser.mediaType(request).equals(PatchHandler.APPLY_PATCH);
     }
 
     boolean isStatus() {

@@ -106,16 +106,15 @@ final class UpdateHandler {
                         current.content(),
                         request.conversion().toStored(decoded.object()),
                         explicit);
-        authored = dynamicAdmission.mutate(request, authored, Optional.of(current));
+        DynamicAdmissionStage.Mutated mutated =
+                dynamicAdmission.mutate(request, authored, Optional.of(current), now);
         ObjectNode next =
-                MetadataRules.prepareForUpdate(request, current.key(), current.content(), authored);
+                MetadataRules.prepareForUpdate(
+                        request, current.key(), current.content(), mutated.object());
         KindNormalizer.normalize(request.kind(), next);
         AdmittedObject admitted =
                 pipeline.admit(request, next, Optional.of(current.content()), decoded.warnings());
-        Document withManagedFields =
-                ManagedFieldsUpdater.recordUpdate(
-                        request, Optional.of(current.content()), admitted.content(), now);
-        return persist(request, current, withManagedFields)
+        return persist(request, current, mutated.recordOwners().apply(admitted.content()))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
