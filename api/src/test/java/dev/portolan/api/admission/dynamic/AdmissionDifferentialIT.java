@@ -99,6 +99,15 @@ final class AdmissionDifferentialIT {
                         autoscalerPolicy(
                                 "v2",
                                 "string(object.spec.metrics[0].resource.target.averageUtilization)")));
+        install(
+                CASES.policy(
+                        "user",
+                        yaml(
+                                """
+                                binding: {validationActions: [Warn]}
+                                policy:
+                                  validations: [{expression: "false", messageExpression: "request.userInfo.uid + request.userInfo.extra['a.b/c'].join()"}]
+                                """)));
         installExamples();
         // kube-apiserver learns of each kind through its own watch, so the last objects show when
         // it is ready.
@@ -291,6 +300,94 @@ final class AdmissionDifferentialIT {
         return post(target, object, DRY_RUN).json().items("details", "causes").stream()
                 .map(cause -> cause.path("field").asText() + " " + cause.path("reason").asText())
                 .toList();
+    }
+
+    @Test
+    void mutatesBeforeItGeneratesAName() {
+        assertThat(
+                        assertAlike(
+                                        merge(
+                                                CASES.configMap("described"),
+                                                yaml("metadata: {name: null, generateName: a-}")))
+                                .warnings())
+                .containsExactly("name=, managers=[differential]");
+    }
+
+    @Test
+    void noManagerOwnsWhatAWebhookAdds() {
+        assertThat(ownersAfterEachWrite(portolan))
+                .isEqualTo(ownersAfterEachWrite(REFERENCE.target()));
+    }
+
+    private static List<Object> ownersAfterEachWrite(ApiTarget target) {
+        ObjectNode object = merge(CASES.configMap("adds-field"), yaml("metadata: {name: owned}"));
+        String path = pathOf(object) + "?fieldManager=";
+        return Stream.of(
+                        post(target, object, ""),
+                        target.send("PATCH", path + "second", MERGE, "{\"data\":{\"a\":\"2\"}}"),
+                        target.send("PUT", path + "third", object.toString()))
+                .<Object>map(response ->
+                        List.of(
+                                response.json().at("data"),
+                                response.json().items("metadata", "managedFields").stream()
+                                        .map(entry ->
+                                                entry.path("manager").asText()
+                                                        + entry.path("fieldsV1")
+                                                                .findValues("f:a")
+                                                                .size()
+                                                        + entry.path("fieldsV1")
+                                                                .findValues("f:b")
+                                                                .size())
+                                        .toList()))
+                .toList();
+    }
+
+    @Test
+    void passesOnTheUidAndExtraOfAUser() {
+        ObjectNode object = CASES.configMap("user");
+        Map<String, String> headers =
+                Map.of(
+                        "Content-Type",
+                        "application/json",
+                        "Impersonate-User",
+                        "alice",
+                        "Impersonate-Group",
+                        "system:masters",
+                        "Impersonate-Uid",
+                        "7",
+                        "Impersonate-Extra-A.b%2fc",
+                        "d");
+
+        for (ApiTarget target : List.of(portolan, REFERENCE.target())) {
+            assertThat(
+                            target.send(
+                                            "POST",
+                                            AdmissionManifests.collectionOf(object) + DRY_RUN,
+                                            headers,
+                                            object.toString())
+                                    .warnings())
+                    .singleElement()
+                    .asString()
+                    .endsWith(": 7d");
+        }
+    }
+
+    @Test
+    void refusesTheSameExpressions() throws IOException {
+        ObjectNode policy = CASES.policy("strict", yaml("{}")).getFirst();
+        List<String> expressions =
+                new ArrayList<>(
+                        ExpressionCases.all().stream()
+                                .filter(ExpressionCases.Case::needsNewerKubernetes)
+                                .map(ExpressionCases.Case::expression)
+                                .toList());
+        resource("literals.yaml").forEach(expression -> expressions.add(expression.asText()));
+        expressions.forEach(expression ->
+                policy.withArray("/spec/validations").addObject().put("expression", expression));
+
+        assertThat(causes(portolan, policy))
+                .isNotEmpty()
+                .hasSameElementsAs(causes(REFERENCE.target(), policy));
     }
 
     @Test

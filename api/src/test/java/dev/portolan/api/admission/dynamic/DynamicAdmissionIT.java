@@ -279,6 +279,37 @@ final class DynamicAdmissionIT {
     }
 
     @Test
+    void aRuleForOneNameAlsoCoversTheDeletionOfItsCollection() {
+        mustCreate(admin, DEFAULT.configMap("a"));
+        install(
+                DEFAULT.policy(
+                        "a", yaml("policy: {validations: [{expression: request.name != 'a'}]}")));
+
+        assertThat(admin.send("DELETE", collectionOf(DEFAULT.configMap("a")), "").text())
+                .contains("denied request");
+    }
+
+    @Test
+    void impersonatingAUidOrAnExtraValueNeedsItsOwnPermission() {
+        ApiTarget mallory = grant("mallory", "", "users", "impersonate");
+        Map<String, String> headers =
+                Map.of(
+                        "Impersonate-User",
+                        "alice",
+                        "Impersonate-Uid",
+                        "7",
+                        "Impersonate-Extra-a",
+                        "b");
+
+        for (String resource : List.of("uids", "userextras/a")) {
+            assertThat(mallory.send("GET", "/version", headers, "").text())
+                    .contains("cannot impersonate", resource);
+            grant("mallory", "authentication.k8s.io", resource, "impersonate");
+        }
+        assertThat(mallory.send("GET", "/version", headers, "").code()).isEqualTo(200);
+    }
+
+    @Test
     void aVariableCannotReferToItself() {
         install(
                 DEFAULT.policy(
@@ -350,7 +381,9 @@ final class DynamicAdmissionIT {
                                         "{policy: {auditAnnotations: [{key: data, valueExpression:"
                                                 + " string(object.data.a)}]}, binding:"
                                                 + " {validationActions: [Audit]}}"))));
-        installWebhooks("validating: [{path: annotate}, {path: garbage, failurePolicy: Ignore}]");
+        installWebhooks(
+                "{mutating: [{path: add-b}], validating: [{path: annotate}, {path: garbage,"
+                        + " failurePolicy: Ignore}]}");
         Map<String, String> annotations = new HashMap<>();
         var request =
                 new ApiRequest(
@@ -376,7 +409,20 @@ final class DynamicAdmissionIT {
         assertThat(annotations)
                 .containsEntry("default-a/data", "1")
                 .containsEntry("hook0.example.com/seen", "yes")
-                .containsKey("failed-open.admission.portolan.dev/hook1.example.com");
+                .containsEntry(
+                        "failed-open.validating.webhook.admission.k8s.io/round_0_index_1",
+                        "hook1.example.com");
+        assertThat(yaml(annotations.get("mutation.webhook.admission.k8s.io/round_0_index_0")))
+                .isEqualTo(
+                        yaml(
+                                "{configuration: default-a, webhook: hook0.example.com, mutated:"
+                                        + " true}"));
+        assertThat(yaml(annotations.get("patch.webhook.admission.k8s.io/round_0_index_0")))
+                .isEqualTo(
+                        yaml(
+                                "{configuration: default-a, webhook: hook0.example.com, patchType:"
+                                        + " JSONPatch, patch: [{op: add, path: /data/b, value:"
+                                        + " '1'}]}"));
         assertThat(yaml(annotations.get("validation.policy.admission.k8s.io/validation_failure")))
                 .isEqualTo(
                         yaml(

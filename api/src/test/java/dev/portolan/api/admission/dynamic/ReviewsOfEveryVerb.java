@@ -62,9 +62,16 @@ final class ReviewsOfEveryVerb {
                                 target.send(
                                         "DELETE",
                                         path,
-                                        "{\"dryRun\":[\"All\"],\"propagationPolicy\":\"Background\"}"),
+                                        yaml("{dryRun: [All], orphanDependents: false,"
+                                                 + " gracePeriodSeconds: 5, preconditions: {}}")
+                                                .toString()),
                         () -> target.send("PATCH", path, MERGE, "{}"),
-                        () -> target.send("DELETE", collectionOf(deployment), ""));
+                        () ->
+                                target.send(
+                                        "DELETE",
+                                        collectionOf(deployment)
+                                                + "?gracePeriodSeconds=3&propagationPolicy=Background",
+                                        ""));
         for (Supplier<ApiTarget.Response> write : writes) {
             ApiTarget.Response response = write.get();
             assertThat(response.code()).as(response.text()).isLessThan(300);

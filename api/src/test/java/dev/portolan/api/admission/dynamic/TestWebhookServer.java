@@ -125,6 +125,22 @@ public final class TestWebhookServer implements AutoCloseable {
                                     + request.at("/object/data/a").asText()
                                     + path.substring("append-".length())
                                     + "\"");
+            case "add-b" ->
+                    patch(
+                            response,
+                            "add",
+                            "/data/b",
+                            "\"" + request.at("/object/data/a").asText() + "\"");
+            case "describe" ->
+                    response.putArray("warnings")
+                            .add(
+                                    "name="
+                                            + request.path("name").asText()
+                                            + ","
+                                            + request.at("/object/metadata/name").asText()
+                                            + " managers="
+                                            + request.at("/object/metadata")
+                                                    .findValuesAsText("manager"));
             case "bad-patch" -> patch(response, "remove", "/missing/field", "1");
             case "unknown-field" -> patch(response, "add", "/unknown", "1");
             case "one-more" ->

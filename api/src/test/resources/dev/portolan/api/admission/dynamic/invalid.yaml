@@ -25,6 +25,9 @@ ValidatingAdmissionPolicy:
         - {expression: request.typo == 1, messageExpression: "authorizer.path('/').check('get').reason()"}
         - {expression: "params.x == 1"}
         - {expression: "1 +"}
+  - spec:
+      matchConstraints: {objectSelector: {matchExpressions: [{key: a, operator: x}]}}
+      validations: [{expression: "1 +", reason: r}]
 ValidatingAdmissionPolicyBinding:
   - spec: {paramRef: {}}
   - spec: {policyName: A, validationActions: [Deny, Warn, x], paramRef: {name: a, selector: {}, parameterNotFoundAction: x}}

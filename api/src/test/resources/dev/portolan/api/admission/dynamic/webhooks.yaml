@@ -18,3 +18,5 @@ bad-patch: {mutating: [{path: bad-patch, failurePolicy: Ignore}]}
 unknown-field: {mutating: [{path: unknown-field}]}
 skipped: {validating: [{path: deny, matchConditions: [{name: a, expression: "object.data.a == '2'"}]}]}
 condition-error: {validating: [{path: allow, matchConditions: [{name: a, expression: "object.z == '2'"}]}]}
+described: {mutating: [{path: describe}]}
+adds-field: {mutating: [{path: add-b}]}
