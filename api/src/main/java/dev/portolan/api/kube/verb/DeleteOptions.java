@@ -78,7 +78,7 @@ public record DeleteOptions(
                         "propagationPolicy")
                 .removeNulls();
         request.parameter("gracePeriodSeconds")
-                .map(Longs::tryParse)
+                .flatMap(text -> Optional.ofNullable(Longs.tryParse(text)))
                 .ifPresent(seconds -> options.put("gracePeriodSeconds", seconds));
         request.parameter("propagationPolicy")
                 .ifPresent(policy -> options.put("propagationPolicy", policy));
