@@ -18,6 +18,7 @@ import java.util.Locale;
 
 /** The parser of request bodies in JSON, YAML or Kubernetes protobuf. */
 public final class RequestBodyParser {
+    public static final String APPLY_PATCH = "application/apply-patch+yaml";
     private static final String SUPPORTED_MEDIA_TYPES =
             "application/json, application/yaml, " + ProtobufBody.MEDIA_TYPE;
 
@@ -106,7 +107,7 @@ public final class RequestBodyParser {
 
     /** Returns true if the body is that of a server-side apply. */
 public static boolean isApply(ApiRequest request) {
-return mediaType(request).equals("application/apply-patch+yaml");
+return request.method().equals("PATCH") && mediaType(request).equals(APPLY_PATCH);
 }
 
 private static ApiException parseError(IOException failure) {

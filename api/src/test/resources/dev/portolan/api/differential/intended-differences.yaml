@@ -17,3 +17,6 @@ differences:
   - name: Claim size
     request: PersistentVolumeClaim patch /spec/resources/requests/storage other
     difference: 'cause only in Portolan: FieldValueForbidden spec\.resources\.requests\.storage'
+  - name: Unknown fields
+    request: KubeFedConfig (apply|apply again)
+    difference: 'code 500 in Kubernetes, 400 in Portolan'

@@ -26,7 +26,7 @@ public final class PatchHandler {
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
-    private static final String APPLY_PATCH = "application/apply-patch+yaml";
+    
 
     private final UpdateHandler updateHandler;
     private final ScaleHandler scaleHandler;
@@ -43,7 +43,7 @@ public final class PatchHandler {
     ApiResponse.Buffered patch(ResourceRequest request) {
         String mediaType = RequestBodyParser.mediaType(request.request());
         boolean isScale = request.isScale();
-        if (mediaType.equals(APPLY_PATCH)) {
+        if (mediaType.equals(RequestBodyParser.APPLY_PATCH)) {
             return isScale
                     ? scaleHandler.apply(request, applyHandler)
                     : applyHandler.apply(request);
@@ -57,7 +57,7 @@ public final class PatchHandler {
     /** Applies a request's patch to an object that is not stored. Takes ownership of it. */
     public static ObjectNode applyTo(ObjectNode object, ResourceRequest request) {
         String mediaType = RequestBodyParser.mediaType(request.request());
-        if (mediaType.equals(APPLY_PATCH)) {
+        if (mediaType.equals(RequestBodyParser.APPLY_PATCH)) {
             throw ApiErrors.unsupportedMediaType(
                     String.join(", ", JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH));
         }
@@ -119,7 +119,7 @@ public final class PatchHandler {
         return String.join(
                 ", ",
                 kind.supportsStrategicMergePatch()
-                        ? List.of(JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, APPLY_PATCH)
-                        : List.of(JSON_PATCH, MERGE_PATCH, APPLY_PATCH));
+                        ? List.of(JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, RequestBodyParser.APPLY_PATCH)
+                        : List.of(JSON_PATCH, MERGE_PATCH, RequestBodyParser.APPLY_PATCH));
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApiVersions;
@@ -143,6 +144,10 @@ public record ResourceRequest(
                 subresource.isEmpty() ? kind.plural() : kind.plural() + "/" + subresource,
                 kind.type().equals(ResourceType.NAMESPACES) ? Namespace.of(name) : namespace,
                 objectName);
+    }
+
+    boolean isApply() {
+        return RequestBodyParser.isApply(request);
     }
 
     boolean isStatus() {

@@ -118,15 +118,14 @@ final class UpdateHandler {
                         current.content(),
                         request.conversion().toStored(decoded.object()),
                         explicit);
-        authored = dynamicAdmission.mutate(request, authored, Optional.of(current));
+        DynamicAdmissionStage.Mutated mutated =
+                dynamicAdmission.mutate(request, authored, Optional.of(current), now);
         ObjectNode next =
-                MetadataRules.prepareForUpdate(request, current.key(), current.content(), authored);
+                MetadataRules.prepareForUpdate(
+                        request, current.key(), current.content(), mutated.object());
         KindNormalizer.normalize(request.kind(), next);
-        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(current.content()));
-        Document withManagedFields =
-                ManagedFieldsUpdater.recordUpdate(
-                        request, Optional.of(current.content()), admitted.content(), now);
-        return persist(request, current, asSubmitted.apply(withManagedFields))
+        AdmittedObject admitted =
+                pipeline.admit(request, next, Optional.of(current.content())); return persist(request, current, asSubmitted.apply(mutated.recordOwners().apply(admitted.content())))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
