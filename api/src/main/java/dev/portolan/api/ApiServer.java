@@ -13,13 +13,8 @@ import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.listener.HttpsListener;
-import dev.portolan.api.listener.ServingEndpoint;
-import dev.portolan.api.protocol.ApiResponse;
-import dev.portolan.api.protocol.NonResourceRoute;
-import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindCatalog;
 import dev.portolan.api.security.AuthenticationResult;
-import dev.portolan.api.security.ServiceAccountTokens;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.controller.ControllerRuntime;
 import dev.portolan.model.control.Leadership;
@@ -35,11 +30,9 @@ import io.vertx.core.http.HttpServerResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

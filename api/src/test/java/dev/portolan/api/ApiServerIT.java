@@ -3,12 +3,6 @@ package dev.portolan.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.nimbusds.jose.crypto.RSASSAVerifier;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.RSAKey;
-import com.nimbusds.jwt.SignedJWT;
-
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.http.HttpMethod;
@@ -20,8 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 class ApiServerIT {
@@ -78,6 +72,19 @@ class ApiServerIT {
                         "eve");
         assertThat(client.get("/api", asEve).code()).isEqualTo(200);
         assertThat(client.get(CONFIG_MAPS, asEve).code()).isEqualTo(403);
+
+        var asAccount = new HashMap<>(asEve);
+        asAccount.put("Impersonate-User", "system:serviceaccount:shop:ci");
+        asAccount.put("Content-Type", "application/json");
+        assertThat(
+                        client.request(
+                                        HttpMethod.POST,
+                                        "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+                                        asAccount,
+                                        "{}")
+                                .json()
+                                .toJson())
+                .contains("system:serviceaccounts:shop");
 
         Map<String, String> groupWithoutUser =
                 Map.of(

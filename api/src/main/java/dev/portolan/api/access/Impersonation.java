@@ -27,11 +27,12 @@ public final class Impersonation {
     private Impersonation() {}
 
     /**
-     * Checks that the caller may impersonate an identity.
+     * Checks that the caller may impersonate an identity, and returns it with the groups that it
+     * implies.
      *
      * @throws dev.portolan.api.protocol.ApiException 403 if a permission is missing
      */
-    public static void authorize(
+    public static UserIdentity authorize(
             RbacAuthorizer rbacAuthorizer, UserIdentity caller, UserIdentity impersonated) {
         rbacAuthorizer.requireUnaudited(caller, userPermission(impersonated.user()));
         for (String group : impersonated.groups()) {
@@ -47,6 +48,7 @@ public final class Impersonation {
                         values.forEach(value ->
                                 rbacAuthorizer.requireUnaudited(
                                         caller, detailPermission("userextras/" + key, value))));
+        return impersonated.withImpliedGroups();
     }
 
     /**

@@ -68,9 +68,9 @@ record QuotaBypassAuthorizer(
             controls.add("the finalizer " + OrphanFinalizer.NAME);
         }
         if (type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
-controls.add("a ReplicationController, whose selector can change,");
-}
-if (type.equals(ResourceType.AUTOSCALERS) && Autoscaler.isPerMember(object)) {
+            controls.add("a ReplicationController, whose selector can change,");
+        }
+        if (type.equals(ResourceType.AUTOSCALERS) && Autoscaler.isPerMember(object)) {
             controls.add("the annotation " + Autoscaler.PER_MEMBER_ANNOTATION);
         }
         if (type.equals(ResourceType.PLACEMENT_POLICIES)) {

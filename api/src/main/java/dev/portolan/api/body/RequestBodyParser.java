@@ -106,11 +106,11 @@ public final class RequestBodyParser {
     }
 
     /** Returns true if the body is that of a server-side apply. */
-public static boolean isApply(ApiRequest request) {
-return request.method().equals("PATCH") && mediaType(request).equals(APPLY_PATCH);
-}
+    public static boolean isApply(ApiRequest request) {
+        return request.method().equals("PATCH") && mediaType(request).equals(APPLY_PATCH);
+    }
 
-private static ApiException parseError(IOException failure) {
+    private static ApiException parseError(IOException failure) {
         String reason =
                 failure instanceof JsonProcessingException e && e.getLocation() != null
                         ? "%s (line %d, column %d)"

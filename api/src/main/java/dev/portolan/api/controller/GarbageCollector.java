@@ -56,7 +56,10 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     private static final Set<ResourceType> MEMBER_TYPES =
             Set.of(ResourceType.PODS, ResourceType.NODES, ResourceType.ENDPOINT_SLICES);
 
-    /** Types whose objects are called {@code NAME.MEMBER} if they live in a member, even one that has left. */
+    /**
+     * Types whose objects are called {@code NAME.MEMBER} if they live in a member, even one that
+     * has left.
+     */
     private static final Set<ResourceType> SHARED_TYPES =
             Set.of(ResourceType.JOBS, ResourceType.REPLICA_SETS);
 
@@ -152,10 +155,11 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
     }
 
     private static boolean mayLiveInMember(ResourceKey key) {
-return MEMBER_TYPES.contains(key.type()) || (SHARED_TYPES.contains(key.type()) && key.name().contains("."));
-}
+        return MEMBER_TYPES.contains(key.type())
+                || (SHARED_TYPES.contains(key.type()) && key.name().contains("."));
+    }
 
-/** Ignores references that do not resolve to the owner, such as those from other namespaces. */
+    /** Ignores references that do not resolve to the owner, such as those from other namespaces. */
     @Override
     public boolean hasDependent(StoredObject owner, Predicate<Dependent> condition) {
         KindRegistry served = kinds.get();

@@ -226,9 +226,9 @@ final class GrpcCallExecutor {
      */
     private UserIdentity impersonate(GrpcServerRequest<?, ?> call, UserIdentity caller) {
         Optional<UserIdentity> impersonated = Impersonation.fromHeaders(call.headers());
-        impersonated.ifPresent(
-                identity -> Impersonation.authorize(rbacAuthorizer, caller, identity));
-        return impersonated.map(UserIdentity::withAuthenticatedGroup).orElse(caller);
+        return impersonated
+                .map(identity -> Impersonation.authorize(rbacAuthorizer, caller, identity))
+                .orElse(caller);
     }
 
     /** Receives a request on the event loop, and takes ownership of the permit. */

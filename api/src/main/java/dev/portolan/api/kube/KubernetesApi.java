@@ -117,8 +117,10 @@ public final class KubernetesApi {
             if (impersonated.isEmpty()) {
                 return route(request);
             }
-            Impersonation.authorize(rbacAuthorizer, request.caller(), impersonated.get());
-            return route(request.withCaller(impersonated.get().withAuthenticatedGroup()));
+            return route(
+                    request.withCaller(
+                            Impersonation.authorize(
+                                    rbacAuthorizer, request.caller(), impersonated.get())));
         } catch (ApiException e) {
             return e.status().toResponse();
         } catch (StoreException e) {

@@ -1,6 +1,6 @@
 package dev.portolan.api.schema;
-import dev.portolan.model.resource.Document;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -140,14 +140,17 @@ public final class KindRegistry implements KindLookup {
 
     /** A lazy initialization holder, because loading the schemas is slow. */
     /** Returns the first value of an object that a client could not decode, with its path. */
-public Optional<String> typeError(ResourceType type, Document object) {
-return byType(type).stream()
-.flatMap(kind -> SchemaValidator.validateTypes(kind.schema(), object.node()).problems().stream())
-.map(problem -> problem.field() + ": " + problem.message())
-.findFirst();
-}
+    public Optional<String> typeError(ResourceType type, Document object) {
+        return byType(type).stream()
+                .flatMap(kind ->
+                        SchemaValidator.validateTypes(kind.schema(), object.node())
+                                .problems()
+                                .stream())
+                .map(problem -> problem.field() + ": " + problem.message())
+                .findFirst();
+    }
 
-private static final class FederationHolder {
+    private static final class FederationHolder {
         static final KindRegistry REGISTRY = new KindRegistry(FederationKinds.served());
     }
 

@@ -83,6 +83,23 @@ public record UserIdentity(
     }
 
     /**
+     * Returns this identity as an impersonated one: a ServiceAccount without groups gets its own.
+     */
+    public UserIdentity withImpliedGroups() {
+        List<String> parts = List.of(user.split(":", -1));
+        return groups.isEmpty() && user.startsWith(SERVICE_ACCOUNT_PREFIX) && parts.size() == 4
+                ? new UserIdentity(
+                        user,
+                        List.of(
+                                SERVICE_ACCOUNTS_GROUP,
+                                SERVICE_ACCOUNTS_GROUP + ":" + parts.get(2),
+                                AUTHENTICATED_GROUP),
+                        uid,
+                        extra)
+                : withAuthenticatedGroup();
+    }
+
+    /**
      * Returns the name under which limits count this user. The ServiceAccounts of a namespace share
      * one, because a tenant can create any number of them.
      */

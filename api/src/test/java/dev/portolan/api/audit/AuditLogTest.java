@@ -72,7 +72,15 @@ class AuditLogTest {
                                 new AuthenticationResult.Authenticated(user));
 
         audit.recordRequestBody(
-                new ApiRequest("POST", path, Map.of(), "", "application/json; x=apply-patch", "", body, user));
+                new ApiRequest(
+                        "POST",
+                        path,
+                        Map.of(),
+                        "",
+                        "application/json; x=apply-patch",
+                        "",
+                        body,
+                        user));
         audit.completed(201);
 
         Document event = Document.parse(lines.getLast());

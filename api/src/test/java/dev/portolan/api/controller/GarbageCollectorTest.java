@@ -6,15 +6,12 @@ import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.kube.InProcessApiClient;
 import dev.portolan.api.kube.verb.TranslationAdmission;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.model.object.ObjectSkeleton;
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
-import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -33,6 +33,10 @@ class KubernetesApiTest {
         String first = api.post(CONFIG_MAPS, body).text("metadata", "name");
         String second = api.post(CONFIG_MAPS, body).text("metadata", "name");
         assertThat(first).matches("job-[a-z0-9]{5}").isNotEqualTo(second);
+        assertThat(
+                        api.post(CONFIG_MAPS, body.replace("job-", "x".repeat(100)))
+                                .text("metadata", "name"))
+                .hasSize(63);
     }
 
     @Test

@@ -144,12 +144,17 @@ final class QuotaBypassTest {
     }
 
     @Test
-void aControllerThatCanReleaseItsPodsNeedsTheVerbBypass() {
-api.expect(403, "edda", "POST", "/api/v1/namespaces/default/replicationcontrollers",
-"{'metadata':{'name':'r'},'spec':{'template':{'metadata':{'labels':{'v':'1'}},'spec':{'containers':[{'name':'c','image':'i'}]}}}}");
-}
+    void aControllerThatCanReleaseItsPodsNeedsTheVerbBypass() {
+        api.expect(
+                403,
+                "edda",
+                "POST",
+                "/api/v1/namespaces/default/replicationcontrollers",
+                "{'metadata':{'name':'r'},'spec':{'template':{'metadata':{'labels':{'v':'1'}},'spec':{'containers':[{'name':'c','image':'i'}]}}}}");
+    }
 
-@Test void aNamespaceWithoutAQuotaNeedsNoVerb() {
+    @Test
+    void aNamespaceWithoutAQuotaNeedsNoVerb() {
         api.expect(200, "root", "DELETE", PORTOLAN_API + "placementquotas/team", "");
 
         api.expect(200, "edda", "PATCH", POLICY, SUSPEND);

@@ -1,5 +1,4 @@
 package dev.portolan.chaos.federation;
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -362,17 +362,33 @@ final class LyingMemberTest {
                 });
     }
 
-@Test
-void aStatusThatNoClientCouldReadIsNotStored(@TempDir Path directory) {
-var federation = new VirtualFederation(1, directory);
-federation.play(new Act.Apply("web"), new Act.Wait(10));
-var service = new ResourceKey(ResourceType.SERVICES, Manifests.APPS, "web");
+    @Test
+    void aStatusThatNoClientCouldReadIsNotStored(@TempDir Path directory) {
+        var federation = new VirtualFederation(1, directory);
+        federation.play(new Act.Apply("web"), new Act.Wait(10));
+        var service = new ResourceKey(ResourceType.SERVICES, Manifests.APPS, "web");
 
-for (Object hostname : List.of("lb.example.org", 7, "x".repeat(200_000))) {
-federation.member("alpha").put(service, root -> { root.withObject("/spec").put("type", "LoadBalancer"); root.withObject("/status/loadBalancer").putArray("ingress").add(Json.tree(Map.of("hostname", hostname))); });
-federation.play(new Act.Wait(5));
+        for (Object hostname : List.of("lb.example.org", 7, "x".repeat(200_000))) {
+            federation
+                    .member("alpha")
+                    .put(
+                            service,
+                            root -> {
+                                root.withObject("/spec").put("type", "LoadBalancer");
+                                root.withObject("/status/loadBalancer")
+                                        .putArray("ingress")
+                                        .add(Json.tree(Map.of("hostname", hostname)));
+                            });
+            federation.play(new Act.Wait(5));
 
-assertThat(federation.operator.get(service).orElseThrow().at("status").findValuesAsText("hostname")).containsExactly("lb.example.org");
-}
-}
+            assertThat(
+                            federation
+                                    .operator
+                                    .get(service)
+                                    .orElseThrow()
+                                    .at("status")
+                                    .findValuesAsText("hostname"))
+                    .containsExactly("lb.example.org");
+        }
+    }
 }

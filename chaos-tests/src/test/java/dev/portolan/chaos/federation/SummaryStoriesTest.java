@@ -1,13 +1,11 @@
 package dev.portolan.chaos.federation;
-import dev.portolan.model.resource.Namespace;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -15,6 +13,8 @@ import dev.portolan.model.resource.StoredObject;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,26 +82,32 @@ final class SummaryStoriesTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"alpha", "gamma"})
-void aJobWaitsForItsPredecessorInAMemberThatIsNowExcluded(String name) {
-VirtualMember former = federation.member(name);
-startJob(name);
-federation.play(new Act.Wait(20));
-ResourceKey pod = former.list(ResourceType.PODS).stream().map(StoredObject::key).filter(key -> key.name().startsWith(JOB.name())).findFirst().orElseThrow();
-former.put(pod, root -> root.withArray("/metadata/finalizers").add("example.com/slow"));
+    @ValueSource(strings = {"alpha", "gamma"})
+    void aJobWaitsForItsPredecessorInAMemberThatIsNowExcluded(String name) {
+        VirtualMember former = federation.member(name);
+        startJob(name);
+        federation.play(new Act.Wait(20));
+        ResourceKey pod =
+                former.list(ResourceType.PODS).stream()
+                        .map(StoredObject::key)
+                        .filter(key -> key.name().startsWith(JOB.name()))
+                        .findFirst()
+                        .orElseThrow();
+        former.put(pod, root -> root.withArray("/metadata/finalizers").add("example.com/slow"));
 
-federation.play(new Act.Delete(JOB), new Act.Wait(300), new Act.ChangeLeader(1), new Act.Wait(300));
-startJob("beta");
-federation.play(new Act.Wait(60));
-assertThat(federation.member("beta").get(JOB)).isEmpty();
+        federation.play(
+                new Act.Delete(JOB), new Act.Wait(300), new Act.ChangeLeader(1), new Act.Wait(300));
+        startJob("beta");
+        federation.play(new Act.Wait(60));
+        assertThat(federation.member("beta").get(JOB)).isEmpty();
 
-former.put(pod, root -> root.withObject("/metadata").remove("finalizers"));
-federation.play(new Act.Wait(180));
-assertThat(federation.member("beta").get(JOB)).isPresent();
-assertThat(federation.leader().list(ResourceType.REMOVALS, Namespace.NONE)).isEmpty();
-}
+        former.put(pod, root -> root.withObject("/metadata").remove("finalizers"));
+        federation.play(new Act.Wait(180));
+        assertThat(federation.member("beta").get(JOB)).isPresent();
+        assertThat(federation.leader().list(ResourceType.REMOVALS, Namespace.NONE)).isEmpty();
+    }
 
-private void startJob(String member) {
+    private void startJob(String member) {
         apply(
                 """
                 {apiVersion: portolan.dev/v1alpha1, kind: PlacementPolicy, metadata: {namespace: apps, name: once},

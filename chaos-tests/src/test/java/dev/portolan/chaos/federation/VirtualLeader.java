@@ -135,7 +135,9 @@ final class VirtualLeader implements ControlEndpoint {
                         store,
                         MemberWriteObserver.NONE,
                         new MembersRuntime.Extensions(
-                                verbs.copyAdmission(), (type, object) -> kinds.current().typeError(type, object), MetricSource.NONE,
+                                verbs.copyAdmission(),
+                                (type, object) -> kinds.current().typeError(type, object),
+                                MetricSource.NONE,
                                 ExternalSecretSource.NONE,
                                 host),
                         MembersOptions.DEFAULTS,

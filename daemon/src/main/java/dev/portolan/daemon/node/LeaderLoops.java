@@ -185,7 +185,14 @@ final class LeaderLoops implements AutoCloseable {
                                     ports.limitedStore(),
                                     telemetry.memberWrites(),
                                     new MembersRuntime.Extensions(
-                                            this::denial, (type, object) -> startedApi.join().kinds().get().typeError(type, object), metrics,
+                                            this::denial,
+                                            (type, object) ->
+                                                    startedApi
+                                                            .join()
+                                                            .kinds()
+                                                            .get()
+                                                            .typeError(type, object),
+                                            metrics,
                                             VaultWiring.secrets(ports.config()),
                                             MembersHost.LIVE),
                                     environment.timing().members().withInventory(inventory),

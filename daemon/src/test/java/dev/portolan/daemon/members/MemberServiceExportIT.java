@@ -169,7 +169,7 @@ class MemberServiceExportIT {
     @Test
     void aMemberExportsAManagedServiceOnlyIfItWasPlacedThereOrIsNamed() {
         putService("s1");
-placeIn("lon");
+        placeIn("lon");
         awaitOwnExport("NotAnExporter");
         await().atMost(AWAIT_TIMEOUT).until(() -> reportOfFra().isEmpty());
 
@@ -183,17 +183,23 @@ placeIn("lon");
         placeIn("lon");
         await().during(Duration.ofSeconds(1)).until(() -> reportOfFra().isPresent());
 
-federation.write(new Write.Delete(new ResourceKey(ResourceType.SERVICES, EXPORT.namespace(), "web"), Optional.empty()));
-putService("s2");
-awaitOwnExport("NotAnExporter");
-}
+        federation.write(
+                new Write.Delete(
+                        new ResourceKey(ResourceType.SERVICES, EXPORT.namespace(), "web"),
+                        Optional.empty()));
+        putService("s2");
+        awaitOwnExport("NotAnExporter");
+    }
 
-private void putService(String uid) {
-putInFederation(ResourceType.SERVICES, """
+    private void putService(String uid) {
+        putInFederation(
+                ResourceType.SERVICES,
+                """
                 {'apiVersion': 'v1', 'kind': 'Service', 'metadata': {'namespace': 'shop', 'name': 'web', 'uid': '%s'},
                  'spec': {'ports': [{'port': 80}]}}
-                """.formatted(uid));
-}
+                """
+                        .formatted(uid));
+    }
 
     private void placeIn(String member) {
         putInFederation(

@@ -18,17 +18,18 @@ import java.util.stream.Gatherers;
  *
  * @param cached the result of the previous run
  */
-record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached, MemoryAllowance allowance) {
+record ApiDiscovery(
+        ClusterName member, MemberApi api, ApiCatalog cached, MemoryAllowance allowance) {
     private static final String JSON = "application/json";
 
     /** The group versions that are read at once, so that a few which hang do not add up. */
     private static final int CONCURRENT_GROUPS = 16;
 
     ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
-this(member, api, cached, new MemoryAllowance(member, "the list of APIs"));
-}
+        this(member, api, cached, new MemoryAllowance(member, "the list of APIs"));
+    }
 
-ApiCatalog run() {
+    ApiCatalog run() {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         List<ApiCatalog.Resource> resources = new ArrayList<>();
@@ -86,11 +87,12 @@ ApiCatalog run() {
     }
 
     private Document getDiscoveryDocument(String path, String accept) {
-        Document document = api.bodyIfFound(api.get(path, accept), "discover " + path)
-                .orElseThrow(() ->
-                        MemberException.refused(
-                                member, "discover " + path + ": not found (HTTP 404)"));
-allowance.charge(document.treeBytes());
-return document;
+        Document document =
+                api.bodyIfFound(api.get(path, accept), "discover " + path)
+                        .orElseThrow(() ->
+                                MemberException.refused(
+                                        member, "discover " + path + ": not found (HTTP 404)"));
+        allowance.charge(document.treeBytes());
+        return document;
     }
 }

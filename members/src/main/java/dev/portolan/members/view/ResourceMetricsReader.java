@@ -1,13 +1,13 @@
 package dev.portolan.members.view;
-import dev.portolan.model.resource.MessageText;
-import dev.portolan.members.connect.MemoryAllowance;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
+import dev.portolan.members.connect.MemoryAllowance;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.view.ResourceMetricsSource;
@@ -43,9 +43,9 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
     private static final int MAX_PODS = 150_000;
 
     /** The memory of a node's, pod's or container's usage, without its name. */
-private static final int BYTES_PER_ENTRY = 192;
+    private static final int BYTES_PER_ENTRY = 192;
 
-private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
+    private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
 
     private final MemberLink.Source links;
     private final Cache<ClusterName, CompletableFuture<MemberUsage>> recent;
@@ -81,8 +81,9 @@ private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
                     try {
                         MemberLink link = links.to(member);
                         var allowance = new MemoryAllowance(member, "the list of metrics");
-Optional<MemberUsage> served = fromMetricsServer(link, allowance);
-                        result.complete(served.isPresent() ? served.get() : fromKubelets(link, allowance));
+                        Optional<MemberUsage> served = fromMetricsServer(link, allowance);
+                        result.complete(
+                                served.isPresent() ? served.get() : fromKubelets(link, allowance));
                     } catch (MemberException e) {
                         result.completeExceptionally(e);
                     } catch (InterruptedException | RuntimeException e) {
@@ -97,8 +98,8 @@ Optional<MemberUsage> served = fromMetricsServer(link, allowance);
         return result;
     }
 
-    private static Optional<MemberUsage> fromMetricsServer(MemberLink link, MemoryAllowance allowance)
-            throws InterruptedException {
+    private static Optional<MemberUsage> fromMetricsServer(
+            MemberLink link, MemoryAllowance allowance) throws InterruptedException {
         List<NodeUsage> nodes = new ArrayList<>();
         List<PodUsage> pods = new ArrayList<>();
         try (JsonResponse response = link.get(METRICS_API + "nodes").withDeadline()) {
@@ -108,32 +109,43 @@ Optional<MemberUsage> served = fromMetricsServer(link, allowance);
             response.forEachItem(
                     "items",
                     Set.of(),
-                    item -> { NodeUsage node = UsageParser.nodeMetrics(item); charge(allowance, node.name()); add(nodes, node, MAX_NODES); });
+                    item -> {
+                        NodeUsage node = UsageParser.nodeMetrics(item);
+                        charge(allowance, node.name());
+                        add(nodes, node, MAX_NODES);
+                    });
         }
         try (JsonResponse response = link.get(METRICS_API + "pods").withDeadline()) {
             link.requireSuccess(response);
             response.forEachItem(
-                    "items", Set.of(), item -> add(pods, charged(allowance, UsageParser.podMetrics(item)), MAX_PODS));
+                    "items",
+                    Set.of(),
+                    item -> add(pods, charged(allowance, UsageParser.podMetrics(item)), MAX_PODS));
         }
         return Optional.of(new MemberUsage(nodes, pods, List.of()));
     }
 
-    private static MemberUsage fromKubelets(MemberLink link, MemoryAllowance allowance) throws InterruptedException {
+    private static MemberUsage fromKubelets(MemberLink link, MemoryAllowance allowance)
+            throws InterruptedException {
         List<String> names = new ArrayList<>();
         try (JsonResponse response = link.get("api/v1/nodes?resourceVersion=0").withDeadline()) {
             link.requireSuccess(response);
             response.forEachItem(
                     "items",
                     Set.of(),
-                    node -> { String name = node.at("/metadata/name").asText(); charge(allowance, name); add(names, name, MAX_NODES); });
+                    node -> {
+                        String name = node.at("/metadata/name").asText();
+                        charge(allowance, name);
+                        add(names, name, MAX_NODES);
+                    });
         }
         List<NodeUsage> nodes = new ArrayList<>();
         List<PodUsage> pods = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         List<Callable<MemberUsage>> reads =
                 names.stream()
-                        .<Callable<MemberUsage>>map(
-                                name -> () -> fromKubelet(link, name, MAX_PODS / names.size(), allowance))
+                        .<Callable<MemberUsage>>map(name ->
+                                () -> fromKubelet(link, name, MAX_PODS / names.size(), allowance))
                         .toList();
         try (var executor =
                 Executors.newFixedThreadPool(CONCURRENT_KUBELETS, Thread.ofVirtual().factory())) {
@@ -146,18 +158,22 @@ Optional<MemberUsage> served = fromMetricsServer(link, allowance);
                     pods.addAll(result.resultNow().pods().values());
                 } else {
                     problems.add(
-                            "no metrics from node " + MessageText.abbreviate(names.get(i))
+                            "no metrics from node "
+                                    + MessageText.abbreviate(names.get(i))
                                     + ": "
                                     + (result.isCancelled()
                                             ? "no answer in time"
-                                            : MessageText.abbreviate(String.valueOf(result.exceptionNow().getMessage()))));
+                                            : MessageText.abbreviate(
+                                                    String.valueOf(
+                                                            result.exceptionNow().getMessage()))));
                 }
             }
         }
         return new MemberUsage(nodes, pods, problems);
     }
 
-    private static MemberUsage fromKubelet(MemberLink link, String node, int maxPods, MemoryAllowance allowance)
+    private static MemberUsage fromKubelet(
+            MemberLink link, String node, int maxPods, MemoryAllowance allowance)
             throws InterruptedException {
         String path = MemberObjectReader.path(ResourceKey.of(ResourceType.NODES, node));
         try (JsonResponse response =
@@ -170,7 +186,8 @@ Optional<MemberUsage> served = fromMetricsServer(link, allowance);
                             Set.of("node"),
                             item ->
                                     UsageParser.podSummary(item)
-                                            .ifPresent(pod -> add(pods, charged(allowance, pod), maxPods)));
+                                            .ifPresent(pod ->
+                                                    add(pods, charged(allowance, pod), maxPods)));
             return new MemberUsage(
                     UsageParser.nodeSummary(node, summary.at("node")).stream().toList(),
                     pods,
@@ -179,16 +196,16 @@ Optional<MemberUsage> served = fromMetricsServer(link, allowance);
     }
 
     private static PodUsage charged(MemoryAllowance allowance, PodUsage pod) {
-charge(allowance, pod.namespace().name() + pod.name());
-pod.containers().keySet().forEach(container -> charge(allowance, container));
-return pod;
-}
+        charge(allowance, pod.namespace().name() + pod.name());
+        pod.containers().keySet().forEach(container -> charge(allowance, container));
+        return pod;
+    }
 
-private static void charge(MemoryAllowance allowance, String name) {
-allowance.charge(BYTES_PER_ENTRY + (long) Character.BYTES * name.length());
-}
+    private static void charge(MemoryAllowance allowance, String name) {
+        allowance.charge(BYTES_PER_ENTRY + (long) Character.BYTES * name.length());
+    }
 
-private static <T> void add(List<T> items, T item, int limit) {
+    private static <T> void add(List<T> items, T item, int limit) {
         if (items.size() >= limit) {
             throw new IllegalArgumentException("the response has more than " + limit + " items");
         }

@@ -170,9 +170,12 @@ public final class CelEnvironment {
     private static boolean isComputedMap(CelExpr expr) {
         return switch (expr.getKind()) {
             // The keys of an empty map take the type with which it is used.
-case MAP -> expr.map().entries().isEmpty() || expr.map().entries().stream()
-                            .anyMatch(entry ->
-                                    entry.key().getKind() != CelExpr.ExprKind.Kind.CONSTANT);
+            case MAP ->
+                    expr.map().entries().isEmpty()
+                            || expr.map().entries().stream()
+                                    .anyMatch(entry ->
+                                            entry.key().getKind()
+                                                    != CelExpr.ExprKind.Kind.CONSTANT);
             case CALL -> expr.call().function().equals(Evaluation.MAP_INSERT);
             default -> false;
         };

@@ -1,9 +1,8 @@
 package dev.portolan.model.cluster;
-import com.google.common.collect.ImmutableSortedSet;
-import java.util.Set;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.hash.Hashing;
 
 import dev.portolan.model.object.ObjectFields;
@@ -24,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -36,8 +36,9 @@ import java.util.function.Function;
  * @param deletion present once the template is deleted, which is a cause in every member
  * @param members the causes in single members
  * @param onDelete the setting that a deleted template or policy had
-  * @param keptFor the object for whose sake each member's copy is released instead of deleted
- * @param podsIn the members that may still run pods of a deleted workload of this name, for which a successor may have to wait. It is no cause.
+ * @param keptFor the object for whose sake each member's copy is released instead of deleted
+ * @param podsIn the members that may still run pods of a deleted workload of this name, for which a
+ *     successor may have to wait. It is no cause.
  */
 @RecordBuilder
 public record Removal(
@@ -46,7 +47,8 @@ public record Removal(
         Optional<Deletion> deletion,
         Map<ClusterName, RemovalCause> members,
         Optional<OnDelete> onDelete,
-        Map<ClusterName, TemplateRef> keptFor, Set<ClusterName> podsIn)
+        Map<ClusterName, TemplateRef> keptFor,
+        Set<ClusterName> podsIn)
         implements RemovalBuilder.With {
     /**
      * The end of a template.
@@ -59,13 +61,19 @@ public record Removal(
         Objects.requireNonNull(template, "template");
         members = ImmutableSortedMap.copyOf(members);
         keptFor = ImmutableSortedMap.copyOf(keptFor);
-podsIn = ImmutableSortedSet.copyOf(podsIn);
+        podsIn = ImmutableSortedSet.copyOf(podsIn);
     }
 
     /** Returns a record without any cause. */
     public static Removal of(TemplateRef template) {
         return new Removal(
-                template, Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), Map.of(), Set.of());
+                template,
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Map.of(),
+                Set.of());
     }
 
     /**
@@ -112,7 +120,11 @@ podsIn = ImmutableSortedSet.copyOf(podsIn);
 
     /** Returns true if nothing is left to record. */
     public boolean saysNothing() {
-        return deletion.isEmpty() && members.isEmpty() && onDelete.isEmpty() && keptFor.isEmpty() && podsIn.isEmpty();
+        return deletion.isEmpty()
+                && members.isEmpty()
+                && onDelete.isEmpty()
+                && keptFor.isEmpty()
+                && podsIn.isEmpty();
     }
 
     public Optional<RemovalCause> causeIn(ClusterName member) {

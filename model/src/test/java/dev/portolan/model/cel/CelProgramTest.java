@@ -164,8 +164,8 @@ final class CelProgramTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {".map(a, {a: a})", ".map(x, [{}].filter(a, a[x] == x))"})
-void refusesAnExpressionWhoseTypeGrowsExponentially(String step) {
+    @ValueSource(strings = {".map(a, {a: a})", ".map(x, [{}].filter(a, a[x] == x))"})
+    void refusesAnExpressionWhoseTypeGrowsExponentially(String step) {
         assertThatThrownBy(() -> ENVIRONMENT.compile("[1]" + step.repeat(30)))
                 .hasMessageContaining("maps with computed keys");
     }

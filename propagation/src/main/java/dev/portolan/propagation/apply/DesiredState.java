@@ -1,10 +1,10 @@
 package dev.portolan.propagation.apply;
-import dev.portolan.model.cluster.TemplateRef;
-import dev.portolan.model.cluster.Removal;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.collection.PersistentIndex;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.object.ObjectFields;
@@ -105,13 +105,15 @@ public record DesiredState(
     }
 
     /**
-     * Returns true if a member may have pods of a placed workload that no copy accounts for: a decision has given it or a predecessor to the member, its policy selects it, or the state may have been lost.
+     * Returns true if a member may have pods of a placed workload that no copy accounts for: a
+     * decision has given it or a predecessor to the member, its policy selects it, or the state may
+     * have been lost.
      */
     public boolean mayHaveRunIn(ResourceKey key, ClusterName member) {
         return membersOf(key).contains(member)
                 || control().isStale()
-|| hadPredecessorIn(key, member)
-|| byKey.find(key)
+                || hadPredecessorIn(key, member)
+                || byKey.find(key)
                         .flatMap(desired ->
                                 templates.apply(Placement.key(WorkloadRef.of(desired.template()))))
                         .flatMap(stored -> ObjectFields.tryRead(stored.content(), Placement::read))
@@ -122,11 +124,13 @@ public record DesiredState(
     }
 
     /** Returns true if a member may still have pods of a deleted workload of this name. */
-public boolean hadPredecessorIn(ResourceKey key, ClusterName member) {
-return Removal.find(TemplateRef.named(key), templates).filter(removal -> removal.podsIn().contains(member)).isPresent();
-}
+    public boolean hadPredecessorIn(ResourceKey key, ClusterName member) {
+        return Removal.find(TemplateRef.named(key), templates)
+                .filter(removal -> removal.podsIn().contains(member))
+                .isPresent();
+    }
 
-private boolean isSelected(ClusterName member, Placement placement) {
+    private boolean isSelected(ClusterName member, Placement placement) {
         try {
             return placement
                     .policyKey()

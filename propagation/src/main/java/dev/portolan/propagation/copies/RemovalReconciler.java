@@ -222,15 +222,24 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
                 .withOnDelete(
                         removal.onDelete().filter(_ -> !exists && isInPlacement(key, snapshot)))
                 .withKeptFor(Maps.filterEntries(removal.keptFor(), awaitsRelease::test))
-.withPodsIn(Sets.filter(removal.podsIn(), member -> all.contains(member) && !snapshot.intents().membersOf(key).contains(member) && mayHavePods(member, key)));
-}
+                .withPodsIn(
+                        Sets.filter(
+                                removal.podsIn(),
+                                member ->
+                                        all.contains(member)
+                                                && !snapshot.intents()
+                                                        .membersOf(key)
+                                                        .contains(member)
+                                                && mayHavePods(member, key)));
+    }
 
-private boolean mayHavePods(ClusterName member, ResourceKey workload) {
-MemberView view = leader.views().view(member);
-return !view.observed() || !view.isReady()
-|| view.workloads().containsKey(workload)
-|| view.truncatedNamespaces().contains(workload.namespace());
-}
+    private boolean mayHavePods(ClusterName member, ResourceKey workload) {
+        MemberView view = leader.views().view(member);
+        return !view.observed()
+                || !view.isReady()
+                || view.workloads().containsKey(workload)
+                || view.truncatedNamespaces().contains(workload.namespace());
+    }
 
     private static boolean isInPlacement(ResourceKey key, FederationSnapshot snapshot) {
         return PlacementPolicy.isTypeOrFormer(key.type())

@@ -274,7 +274,7 @@ final class MemberViewUpdater {
         orphans.update(key, input.desiredState(), member, input.snapshot());
         Map<ResourceKey, PodGroup> all = pods.ownedBy(key);
         boolean isOurs = !all.isEmpty() && hasOurPods(key);
-boolean isPlaced = isOurs && input.desiredState().byKey().containsKey(key);
+        boolean isPlaced = isOurs && input.desiredState().byKey().containsKey(key);
         // The pods of other workloads are only counted, so a change of one visits no other.
         List<PodGroup> owned =
                 isOurs || managedObjects.containsKey(key) ? List.copyOf(all.values()) : List.of();
@@ -348,19 +348,25 @@ boolean isPlaced = isOurs && input.desiredState().byKey().containsKey(key);
     }
 
     /**
-     * Returns true if a workload's object in the member is a copy that it was given, or if it is deleted and may have been one.
+     * Returns true if a workload's object in the member is a copy that it was given, or if it is
+     * deleted and may have been one.
      */
-private boolean hasOurPods(ResourceKey rootOwner) {
-Document copy = managedObjects.get(rootOwner);
-if (copy != null) {
-return wasGiven(rootOwner, copy);
-}
-DesiredState desired = input.desiredState();
-return input.snapshot().find(rootOwner).map(MemberViewUpdater::isTerminatingCopy).orElseGet(() -> input.snapshot().findPods(rootOwner).isEmpty())
- && (desired.byKey().containsKey(rootOwner) ? desired.mayHaveRunIn(rootOwner, member) : desired.hadPredecessorIn(rootOwner, member));
-}
+    private boolean hasOurPods(ResourceKey rootOwner) {
+        Document copy = managedObjects.get(rootOwner);
+        if (copy != null) {
+            return wasGiven(rootOwner, copy);
+        }
+        DesiredState desired = input.desiredState();
+        return input.snapshot()
+                        .find(rootOwner)
+                        .map(MemberViewUpdater::isTerminatingCopy)
+                        .orElseGet(() -> input.snapshot().findPods(rootOwner).isEmpty())
+                && (desired.byKey().containsKey(rootOwner)
+                        ? desired.mayHaveRunIn(rootOwner, member)
+                        : desired.hadPredecessorIn(rootOwner, member));
+    }
 
-private static boolean isTerminatingCopy(Document object) {
+    private static boolean isTerminatingCopy(Document object) {
         return ObjectFields.isTerminating(object)
                 && !ManagedMetadata.contentDigest(object).isEmpty();
     }

@@ -37,19 +37,27 @@ public enum ExporterRule {
     static ExporterRule decide(
             FederationSnapshot snapshot,
             ServiceRef service,
-            ClusterName member, Optional<StoredObject> stored) {
+            ClusterName member,
+            Optional<StoredObject> stored) {
         ResourceKey template =
                 RouteReference.reportedBy(
                                 MemberService.key(service.namespace(), service.name(), member))
                         .orElseGet(() -> service.key(ResourceType.SERVICES));
         Set<ClusterName> targets = snapshot.intents().membersOf(template);
         Optional<StoredObject> managed = snapshot.objects().find(template);
-boolean isManaged = managed.isPresent();
-Optional<MemberService.Spec> report = stored.flatMap(MemberServiceDiff::read).map(MemberService::spec);
-// A report that is older than the template tells of an earlier one.
-boolean wasPlaced = report.filter(MemberService.Spec::placed).isPresent() && managed.filter(found -> stored.orElseThrow().revision().isAfter(found.created())).isPresent();
-// A restored state does not know where the lost one has placed the service.
-if (targets.contains(member) || wasPlaced || (isManaged && snapshot.intents().control().isStale())) {
+        boolean isManaged = managed.isPresent();
+        Optional<MemberService.Spec> report =
+                stored.flatMap(MemberServiceDiff::read).map(MemberService::spec);
+        // A report that is older than the template tells of an earlier one.
+        boolean wasPlaced =
+                report.filter(MemberService.Spec::placed).isPresent()
+                        && managed.filter(found ->
+                                        stored.orElseThrow().revision().isAfter(found.created()))
+                                .isPresent();
+        // A restored state does not know where the lost one has placed the service.
+        if (targets.contains(member)
+                || wasPlaced
+                || (isManaged && snapshot.intents().control().isStale())) {
             return PLACED;
         }
         Optional<String> named =
@@ -68,8 +76,7 @@ if (targets.contains(member) || wasPlaced || (isManaged && snapshot.intents().co
         }
         // During an adoption, the template is stored before its Placement.
         boolean awaitsPlacement =
-                targets.isEmpty()
-                        && report.filter(MemberService.Spec::hasAddresses).isPresent();
+                targets.isEmpty() && report.filter(MemberService.Spec::hasAddresses).isPresent();
         return awaitsPlacement || !isManaged ? ADMITTED : REFUSED;
     }
 
@@ -79,7 +86,8 @@ if (targets.contains(member) || wasPlaced || (isManaged && snapshot.intents().co
         Optional<StoredObject> stored =
                 snapshot.objects()
                         .find(MemberService.key(service.namespace(), service.name(), member));
-        return decide(snapshot, service, member, stored); }
+        return decide(snapshot, service, member, stored);
+    }
 
     /** Returns the services whose template, placement or export has changed. */
     public static Set<ServiceRef> affectedBy(FederationChange change) {

@@ -165,7 +165,8 @@ public final class ServiceReporter implements Reconciler<ResourceKey> {
                                                 new ServiceRef(
                                                         report.namespace(),
                                                         report.spec().service()),
-                                                report.spec().cluster(), stored)
+                                                report.spec().cluster(),
+                                                stored)
                                         .apply(report),
                         Stream.concat(
                                         Stream.of(key),

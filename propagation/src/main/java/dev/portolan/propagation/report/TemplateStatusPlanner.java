@@ -1,5 +1,4 @@
 package dev.portolan.propagation.report;
-import java.util.function.BiPredicate;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -81,8 +81,10 @@ final class TemplateStatusPlanner {
                         .isPresent();
     }
 
-    /** @param isStorable decides whether a template may be replaced by a version with a new status */
-List<Write> plan(ResourceKey key, BiPredicate<StoredObject, Document> isStorable) {
+    /**
+     * @param isStorable decides whether a template may be replaced by a version with a new status
+     */
+    List<Write> plan(ResourceKey key, BiPredicate<StoredObject, Document> isStorable) {
         Optional<DesiredObject> desired = snapshot.desired(key);
         Map<ClusterName, Boolean> upToDate = desired.map(this::upToDate).orElse(Map.of());
         Optional<Write> placementStatus =
@@ -93,7 +95,14 @@ List<Write> plan(ResourceKey key, BiPredicate<StoredObject, Document> isStorable
                 snapshot.objects()
                         .find(key)
                         .filter(_ -> isAggregated(key.type(), snapshot))
-                        .flatMap(template -> planTemplate(template, desired, upToDate).filter(next -> isStorable.test(template, next)).map(next -> Write.replace(desired.map(DesiredObject::template).orElse(template), next)));
+                        .flatMap(template ->
+                                planTemplate(template, desired, upToDate)
+                                        .filter(next -> isStorable.test(template, next))
+                                        .map(next ->
+                                                Write.replace(
+                                                        desired.map(DesiredObject::template)
+                                                                .orElse(template),
+                                                        next)));
         return Stream.concat(placementStatus.stream(), templateStatus.stream()).toList();
     }
 

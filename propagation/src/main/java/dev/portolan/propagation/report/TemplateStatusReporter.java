@@ -1,18 +1,18 @@
 package dev.portolan.propagation.report;
-import dev.portolan.model.resource.Json;
-import dev.portolan.model.control.SkippedObjectReporter;
-import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.StoredObject;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.UnhealthyMember;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.OrphanFinalizer;
 import dev.portolan.propagation.apply.CopyKey;
@@ -51,19 +51,20 @@ public final class TemplateStatusReporter implements Reconciler<ResourceKey> {
     private static final Duration REFUSAL_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     /** No storage quota refuses a status, so this bounds what the members add to a template. */
-private static final int MAX_STATUS_BYTES = 128 << 10;
+    private static final int MAX_STATUS_BYTES = 128 << 10;
 
-private final LeaderContext leader;
-private final StatusCheck check;
-private final SkippedObjectReporter setAside;
+    private final LeaderContext leader;
+    private final StatusCheck check;
+    private final SkippedObjectReporter setAside;
 
-public TemplateStatusReporter(LeaderContext leader, StatusCheck check) {
-this.leader = leader;
-this.check = check;
-setAside = leader.newSkippedObjectReporter(LOG);
-}
+    public TemplateStatusReporter(LeaderContext leader, StatusCheck check) {
+        this.leader = leader;
+        this.check = check;
+        setAside = leader.newSkippedObjectReporter(LOG);
+    }
 
-@Override public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
+    @Override
+    public List<Subscription> subscribe(Consumer<ResourceKey> enqueue) {
         return List.of(
                 leader.feed()
                         .subscribe(change ->
@@ -130,14 +131,21 @@ setAside = leader.newSkippedObjectReporter(LOG);
     }
 
     private boolean isStorable(StoredObject template, Document next) {
-var status = Document.wrap(Json.mapper().createObjectNode().set("status", next.at("status")));
-Optional<String> problem = status.toBytes().length > MAX_STATUS_BYTES
- ? Optional.of("it exceeds " + (MAX_STATUS_BYTES >> 10) + " KiB") : check.problem(template.key().type(), status);
-problem.ifPresent(why -> setAside.report(template, new DocumentException("status", "the members' report is not stored: " + why)));
-return problem.isEmpty();
-}
+        var status =
+                Document.wrap(Json.mapper().createObjectNode().set("status", next.at("status")));
+        Optional<String> problem =
+                status.toBytes().length > MAX_STATUS_BYTES
+                        ? Optional.of("it exceeds " + (MAX_STATUS_BYTES >> 10) + " KiB")
+                        : check.problem(template.key().type(), status);
+        problem.ifPresent(why ->
+                setAside.report(
+                        template,
+                        new DocumentException(
+                                "status", "the members' report is not stored: " + why)));
+        return problem.isEmpty();
+    }
 
-private void report(ResourceKey key, UnhealthyMember member) {
+    private void report(ResourceKey key, UnhealthyMember member) {
         String why =
                 "no replica has stayed ready in %s since %s, so its replicas move if another member can take them"
                         .formatted(

@@ -1,5 +1,4 @@
 package dev.portolan.propagation.runtime;
-import dev.portolan.propagation.report.StatusCheck;
 
 import dev.portolan.controller.Controller;
 import dev.portolan.controller.Controller.Concurrency;
@@ -57,6 +56,7 @@ import dev.portolan.propagation.report.LoadBalancerResolver;
 import dev.portolan.propagation.report.MemberStatusReporter;
 import dev.portolan.propagation.report.ServiceImportReporter;
 import dev.portolan.propagation.report.ServiceReporter;
+import dev.portolan.propagation.report.StatusCheck;
 import dev.portolan.propagation.report.TemplateStatusReporter;
 import dev.portolan.propagation.rollout.BlockingPodRemover;
 import dev.portolan.propagation.rollout.RolloutController;
@@ -95,12 +95,16 @@ public final class MembersRuntime implements AutoCloseable {
 
     /** The ports that other modules implement. */
     public record Extensions(
-            CopyAdmission admission, StatusCheck statuses, MetricSource metrics,
+            CopyAdmission admission,
+            StatusCheck statuses,
+            MetricSource metrics,
             ExternalSecretSource secrets,
             MembersHost host) {
         public static final Extensions NONE =
                 new Extensions(
-                        CopyAdmission.NONE, StatusCheck.NONE, MetricSource.NONE,
+                        CopyAdmission.NONE,
+                        StatusCheck.NONE,
+                        MetricSource.NONE,
                         ExternalSecretSource.NONE,
                         MembersHost.LIVE);
     }
@@ -267,7 +271,9 @@ public final class MembersRuntime implements AutoCloseable {
                 disruptionBudgets(writes),
                 memberNamespaces(writes),
                 ofMembers("member-status", term -> new MemberStatusReporter(contextOf(term))),
-                ofReports("template-status", leader -> new TemplateStatusReporter(leader, extensions.statuses()))
+                ofReports(
+                                "template-status",
+                                leader -> new TemplateStatusReporter(leader, extensions.statuses()))
                         .withBatchDelay(STATUS_DELAY),
                 ofReports("member-services", ServiceReporter::new),
                 LoadBalancerResolver.of(store, events, InetAddress::getAllByName),

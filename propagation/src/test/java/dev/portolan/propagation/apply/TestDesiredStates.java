@@ -44,8 +44,9 @@ final class TestDesiredStates {
     /** Returns the context with a record that the template of a copy was deleted. */
     static ApplyContext afterDeletion(ResourceKey key, Document copy, ApplyContext context) {
         var removal =
-                Removal.of(ManagedMetadata.templateOf(key, copy)).withDeletion(Optional.of(new Removal.Deletion(Revision.ZERO, false)));
-var stored =
+                Removal.of(ManagedMetadata.templateOf(key, copy))
+                        .withDeletion(Optional.of(new Removal.Deletion(Revision.ZERO, false)));
+        var stored =
                 StoredObject.derived(
                         Removal.key(removal.template()), Revision.ZERO, removal.toDocument());
         DesiredState state = context.desiredState();

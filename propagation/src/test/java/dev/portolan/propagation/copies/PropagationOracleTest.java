@@ -1,5 +1,4 @@
 package dev.portolan.propagation.copies;
-import dev.portolan.propagation.report.StatusCheck;
 
 import static dev.portolan.members.MemberTestManifests.json;
 
@@ -28,6 +27,7 @@ import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.ModelMember;
 import dev.portolan.propagation.report.MemberStatusReporter;
 import dev.portolan.propagation.report.ServiceReporter;
+import dev.portolan.propagation.report.StatusCheck;
 import dev.portolan.propagation.report.TemplateStatusReporter;
 
 import org.junit.jupiter.api.Tag;

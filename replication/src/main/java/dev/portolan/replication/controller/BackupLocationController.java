@@ -562,8 +562,15 @@ public final class BackupLocationController implements Reconciler<ResourceKey> {
                     .ifPresent(group ->
                             points.put(group, expired.contains(folder) ? List.of() : found));
         });
-        points.keySet().retainAll(Set.copyOf(NamespaceTurns.take(points.keySet(), group -> GroupName.parse(group).namespace(), MAX_GROUPS)));
-Map<ResourceKey, Listed> unseen = new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
+        points.keySet()
+                .retainAll(
+                        Set.copyOf(
+                                NamespaceTurns.take(
+                                        points.keySet(),
+                                        group -> GroupName.parse(group).namespace(),
+                                        MAX_GROUPS)));
+        Map<ResourceKey, Listed> unseen =
+                new HashMap<>(Maps.uniqueIndex(known, listed -> listed.stored().key()));
         List<Write> writes = new ArrayList<>();
         points.forEach((group, found) -> {
             GroupName name = GroupName.parse(group);

@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +49,10 @@ final class RetainedCopyMirror implements Reconciler<ResourceKey> {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedCopyMirror.class);
 
     /** With {@link #MAX_BYTES}, this bounds what one member can add to the store. */
-private static final int MAX_PER_MEMBER = 1024;
+    private static final int MAX_PER_MEMBER = 1024;
 
-/** A copy with the longest list of generations has about half of this, as JSON. */
-private static final int MAX_BYTES = 64 << 10;
+    /** A copy with the longest list of generations has about half of this, as JSON. */
+    private static final int MAX_BYTES = 64 << 10;
 
     /** An object that outlives its grace period by this much belongs to a node that is gone. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
@@ -140,7 +139,12 @@ private static final int MAX_BYTES = 64 << 10;
     /** A restore would believe the dates of a copy, so any member could supply the newest. */
     private List<RetainedCopy> proven(ClusterName member, List<RetainedCopy> copies) {
         var key = FederationKey.in(ports.store());
-        List<RetainedCopy> proven = copies.stream().filter(copy -> copy.statusDocument().toBytes().length <= MAX_BYTES && copy.isProven(key)).toList();
+        List<RetainedCopy> proven =
+                copies.stream()
+                        .filter(copy ->
+                                copy.statusDocument().toBytes().length <= MAX_BYTES
+                                        && copy.isProven(key))
+                        .toList();
         if (proven.size() == copies.size()) {
             withUnproven.remove(member);
         } else if (withUnproven.add(member)) {
@@ -172,7 +176,11 @@ private static final int MAX_BYTES = 64 << 10;
                 members.list(member, ResourceType.RETAINED_COPIES, Namespace.NONE, Map.of());
         Map<String, String> uids =
                 found.stream().collect(Collectors.toMap(Document::name, Document::uid));
-        for (RetainedCopy copy : NamespaceTurns.take(proven(member, read(found, member)), next -> next.group().namespace(), MAX_PER_MEMBER)) {
+        for (RetainedCopy copy :
+                NamespaceTurns.take(
+                        proven(member, read(found, member)),
+                        next -> next.group().namespace(),
+                        MAX_PER_MEMBER)) {
             Optional<RetainedCopy> mirror = Optional.ofNullable(unseen.remove(copy.name()));
             var wanted =
                     new RetainedCopy.Spec(

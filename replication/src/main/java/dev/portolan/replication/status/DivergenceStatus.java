@@ -1,4 +1,5 @@
 package dev.portolan.replication.status;
+
 import com.google.common.collect.Iterables;
 
 import dev.portolan.model.resource.MessageText;
@@ -20,9 +21,9 @@ final class DivergenceStatus {
     private static final String TYPE = "DivergenceRetained";
 
     /** Bounds what one member adds to the store for a group. */
-private static final int MAX_LISTED = 32;
+    private static final int MAX_LISTED = 32;
 
-private DivergenceStatus() {}
+    private DivergenceStatus() {}
 
     /**
      * Returns the status with the members' reports. An unreachable member keeps its last report.
@@ -35,7 +36,8 @@ private DivergenceStatus() {}
             group.volumeGroups()
                     .forEach((member, volumeGroup) -> {
                         String node = MessageText.abbreviate(volumeGroup.status().host().node());
-                        for (Divergence kept : Iterables.limit(volumeGroup.status().divergences(), MAX_LISTED)) {
+                        for (Divergence kept :
+                                Iterables.limit(volumeGroup.status().divergences(), MAX_LISTED)) {
                             found.add(
                                     new Divergence.Located(
                                             member,

@@ -9,10 +9,11 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 final class NamespaceTurnsTest {
-@Test
-void aNamespaceThatSortsFirstCrowdsOutNoOther() {
-List<String> items = List.of("a1", "a2", "a3", "a4", "b1", "c1", "c2");
+    @Test
+    void aNamespaceThatSortsFirstCrowdsOutNoOther() {
+        List<String> items = List.of("a1", "a2", "a3", "a4", "b1", "c1", "c2");
 
-assertThat(NamespaceTurns.take(items, item -> Namespace.of(item.substring(0, 1)), 5)).containsExactly("a1", "b1", "c1", "a2", "c2");
-}
+        assertThat(NamespaceTurns.take(items, item -> Namespace.of(item.substring(0, 1)), 5))
+                .containsExactly("a1", "b1", "c1", "a2", "c2");
+    }
 }

@@ -124,7 +124,8 @@ final class RetainedCopyMirrorTest {
         List.of(
                         held,
                         signed("stolen", new ClusterName("lon"), "shop/db/data"),
-                        signed("x".repeat(70_000), FRA, "shop/db/data"), signed("other", FRA, "shop/cart/data"))
+                        signed("x".repeat(70_000), FRA, "shop/db/data"),
+                        signed("other", FRA, "shop/cart/data"))
                 .forEach(fra::createRetainedCopy);
 
         driver.advance(Duration.ofMinutes(1));

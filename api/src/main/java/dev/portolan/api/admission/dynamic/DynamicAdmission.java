@@ -128,7 +128,8 @@ public final class DynamicAdmission {
     /** An owner reference must not get an object deleted that a policy protects. */
     private boolean isExempt(AdmissionRequest request) {
         return isConfiguration(request)
-                || ((request.caller().equals(UserIdentity.TRANSLATOR) || request.caller().equals(UserIdentity.GARBAGE_COLLECTOR))
+                || ((request.caller().equals(UserIdentity.TRANSLATOR)
+                                || request.caller().equals(UserIdentity.GARBAGE_COLLECTOR))
                         && (request.operation() != AdmissionRequest.Operation.DELETE
                                 || isBeingDeleted(request.key())));
     }

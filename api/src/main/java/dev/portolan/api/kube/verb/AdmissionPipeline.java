@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.admission.dynamic.ExpressionCheck;
+import dev.portolan.api.body.FieldValidation;
 import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.protocol.ApiErrors;

@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.verb;
-import com.google.common.base.Ascii;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 
 import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiException;
@@ -28,8 +28,8 @@ import java.util.random.RandomGenerator;
 
 /** The handler for {@code POST} to a collection, which creates an object. */
 final class CreateHandler {
-/** With its suffix, a generated name is short enough for a label. */
-private static final int MAX_PREFIX_LENGTH = 58;
+    /** With its suffix, a generated name is short enough for a label. */
+    private static final int MAX_PREFIX_LENGTH = 58;
 
     private static final String SUFFIX_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
@@ -122,12 +122,12 @@ private static final int MAX_PREFIX_LENGTH = 58;
         ObjectNode object = mutated.object();
         if (needsGeneratedName(object)) {
             String prefix = object.at("/metadata/generateName").asText();
-object.withObject("/metadata").put("name", Ascii.truncate(prefix, MAX_PREFIX_LENGTH, "") + randomSuffix());
+            object.withObject("/metadata")
+                    .put("name", Ascii.truncate(prefix, MAX_PREFIX_LENGTH, "") + randomSuffix());
         }
         MetadataRules.prepareForCreate(request.kind(), object, UidGenerator.next(random), now);
         KindNormalizer.normalize(request.kind(), object);
-        AdmittedObject admitted =
-                pipeline.admit(request, object, Optional.empty());
+        AdmittedObject admitted = pipeline.admit(request, object, Optional.empty());
         Document content = mutated.recordOwners().apply(admitted.content());
         dynamicAdmission.validate(request, content, Optional.empty());
         return new NewObject(content, admitted.warnings(), parents);

@@ -26,7 +26,6 @@ public final class PatchHandler {
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
-    
 
     private final UpdateHandler updateHandler;
     private final ScaleHandler scaleHandler;
@@ -119,7 +118,11 @@ public final class PatchHandler {
         return String.join(
                 ", ",
                 kind.supportsStrategicMergePatch()
-                        ? List.of(JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, RequestBodyParser.APPLY_PATCH)
+                        ? List.of(
+                                JSON_PATCH,
+                                MERGE_PATCH,
+                                STRATEGIC_PATCH,
+                                RequestBodyParser.APPLY_PATCH)
                         : List.of(JSON_PATCH, MERGE_PATCH, RequestBodyParser.APPLY_PATCH));
     }
 }

@@ -124,8 +124,11 @@ final class UpdateHandler {
                 MetadataRules.prepareForUpdate(
                         request, current.key(), current.content(), mutated.object());
         KindNormalizer.normalize(request.kind(), next);
-        AdmittedObject admitted =
-                pipeline.admit(request, next, Optional.of(current.content())); return persist(request, current, asSubmitted.apply(mutated.recordOwners().apply(admitted.content())))
+        AdmittedObject admitted = pipeline.admit(request, next, Optional.of(current.content()));
+        return persist(
+                        request,
+                        current,
+                        asSubmitted.apply(mutated.recordOwners().apply(admitted.content())))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 

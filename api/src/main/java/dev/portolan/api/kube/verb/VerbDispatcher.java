@@ -234,8 +234,7 @@ public final class VerbDispatcher {
     private static boolean mayCreate(ResourceRequest resourceRequest) {
         ApiRequest request = resourceRequest.request();
         return !resourceRequest.isDryRun()
-                && (request.method().equals("POST")
-                        || RequestBodyParser.isApply(request));
+                && (request.method().equals("POST") || RequestBodyParser.isApply(request));
     }
 
     private static void requireKnownSubresource(ResourceRequest resourceRequest) {

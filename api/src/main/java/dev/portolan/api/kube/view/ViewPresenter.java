@@ -45,7 +45,10 @@ final class ViewPresenter {
     private final ResourceStore store;
     private final KindLookup kinds;
 
-    /** A rollback renumbers a ReplicaSet, but its old number never names another one. Nor does a dropped one return. */
+    /**
+     * A rollback renumbers a ReplicaSet, but its old number never names another one. Nor does a
+     * dropped one return.
+     */
     private final Cache<RevisionKey, Optional<ReplicaSet>> revisions =
             CacheBuilder.newBuilder().maximumSize(MAX_CACHED_REVISIONS).build();
 
@@ -140,10 +143,16 @@ final class ViewPresenter {
                 new RevisionKey(
                         deployment.content().uid(),
                         Math.min(number, RolloutHistory.numberOfDeployment(deployment.content())));
-        return revisions.asMap().computeIfAbsent(key, _ -> CurrentRevisions.numbered(deployment, key.number(), store).map(ReplicaSet::of));
-}
+        return revisions
+                .asMap()
+                .computeIfAbsent(
+                        key,
+                        _ ->
+                                CurrentRevisions.numbered(deployment, key.number(), store)
+                                        .map(ReplicaSet::of));
+    }
 
-private static boolean isTemplate(String kind, String name, MemberObject object) {
+    private static boolean isTemplate(String kind, String name, MemberObject object) {
         return object.template()
                 .filter(root -> root.kind().equals(kind) && root.name().equals(name))
                 .isPresent();

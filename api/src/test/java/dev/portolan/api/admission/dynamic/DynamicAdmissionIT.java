@@ -1,6 +1,4 @@
 package dev.portolan.api.admission.dynamic;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 
 import static dev.portolan.api.admission.dynamic.AdmissionManifests.collectionOf;
 import static dev.portolan.api.admission.dynamic.AdmissionManifests.merge;
@@ -34,6 +32,8 @@ import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -184,8 +184,8 @@ final class DynamicAdmissionIT {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void theGarbageCollectorIsBlockedUnlessTheNamespaceIsBeingDeleted(boolean isKubeFed) {
+    @ValueSource(booleans = {false, true})
+    void theGarbageCollectorIsBlockedUnlessTheNamespaceIsBeingDeleted(boolean isKubeFed) {
         mustCreate(admin, DEFAULT.configMap("a"));
         install(DEFAULT.policy("a", DENY));
         installWebhooks("mutating: [{path: deny}]");

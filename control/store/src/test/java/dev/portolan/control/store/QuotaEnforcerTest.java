@@ -1,5 +1,4 @@
 package dev.portolan.control.store;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import dev.portolan.model.resource.WriteOutcome;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -51,17 +51,22 @@ final class QuotaEnforcerTest {
     }
 
     @Test
-void aMembersExportsUseNoQuotaOfTheirNamespace() {
-for (String name : List.of("a.liar", "b.liar")) {
-unlimitedStore.write(Write.create(new ResourceKey(ResourceType.MEMBER_SERVICES, Namespace.of("shop"), name), content(0)));
-}
+    void aMembersExportsUseNoQuotaOfTheirNamespace() {
+        for (String name : List.of("a.liar", "b.liar")) {
+            unlimitedStore.write(
+                    Write.create(
+                            new ResourceKey(
+                                    ResourceType.MEMBER_SERVICES, Namespace.of("shop"), name),
+                            content(0)));
+        }
 
-create("shop", "a", 0);
+        create("shop", "a", 0);
 
-assertThat(store.getLocal(key("shop", "a"))).isPresent();
-}
+        assertThat(store.getLocal(key("shop", "a"))).isPresent();
+    }
 
-@Test void aFullNamespaceStillAcceptsAFailover() {
+    @Test
+    void aFullNamespaceStillAcceptsAFailover() {
         create("shop", "a", 0);
         create("shop", "b", 0);
         var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, Namespace.of("shop"), "db");

@@ -1,5 +1,4 @@
 package dev.portolan.control.store.state;
-import java.util.HashSet;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -28,6 +27,7 @@ import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,22 +142,28 @@ final class RemovalRecorder {
             placement.ifPresent(found -> recordKeeping(found, key, found.objects(key)));
             if (placement.filter(found -> hasNoCopies(object, found)).isEmpty()) {
                 recordDeletion(TemplateRef.of(object), object);
-placement.filter(found -> found.spec().request().pods() > 0).ifPresent(found -> recordPods(key, found));
-}
+                placement
+                        .filter(found -> found.spec().request().pods() > 0)
+                        .ifPresent(found -> recordPods(key, found));
+            }
         }
     }
 
-    /** The Placement's memory of its members ends with it, but their pods may take longer to stop. */
-private void recordPods(ResourceKey workload, Placement placement) {
-updateByName(workload, known -> {
-Set<ClusterName> members = new HashSet<>(known.podsIn());
-members.addAll(placement.members());
-placement.status().decidedClusters().forEach(members::add);
-return known.withPodsIn(members);
-});
-}
+    /**
+     * The Placement's memory of its members ends with it, but their pods may take longer to stop.
+     */
+    private void recordPods(ResourceKey workload, Placement placement) {
+        updateByName(
+                workload,
+                known -> {
+                    Set<ClusterName> members = new HashSet<>(known.podsIn());
+                    members.addAll(placement.members());
+                    placement.status().decidedClusters().forEach(members::add);
+                    return known.withPodsIn(members);
+                });
+    }
 
-private Optional<Placement> placementOf(StoredObject template) {
+    private Optional<Placement> placementOf(StoredObject template) {
         return state.get(Placement.key(WorkloadRef.of(template)))
                 .flatMap(placement -> read(placement.content()));
     }

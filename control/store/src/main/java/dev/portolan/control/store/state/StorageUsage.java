@@ -74,15 +74,18 @@ public final class StorageUsage {
         return byNamespace.get(namespace).orElse(Amount.ZERO);
     }
 
-    /** A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. Any member can add MemberServices to a namespace, so they count only in the total. */
+    /**
+     * A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. Any
+     * member can add MemberServices to a namespace, so they count only in the total.
+     */
     StorageUsage plus(ResourceKey key, Amount change) {
         if (change.equals(Amount.ZERO) || key.type().equals(ResourceType.REMOVALS)) {
             return this;
         }
         if (key.type().equals(ResourceType.MEMBER_SERVICES)) {
-return new StorageUsage(total.plus(change), byNamespace);
-}
-Namespace namespace = key.namespace();
+            return new StorageUsage(total.plus(change), byNamespace);
+        }
+        Namespace namespace = key.namespace();
         Amount sum = in(namespace).plus(change);
         return new StorageUsage(
                 total.plus(change),
