@@ -104,7 +104,7 @@ final class AuditEvent implements RequestAudit {
             putUser(
                     event.putObject("impersonatedUser"),
                     impersonated,
-                    new UserIdentity(impersonated, groups).withAuthenticatedGroup().groups());
+                    new UserIdentity(impersonated, groups).withImpliedGroups().groups());
         }
     }
 

@@ -198,7 +198,8 @@ final class GarbageCollector implements Reconciler<ResourceKey>, OwnerGraph {
                         "not garbage collected: the control cluster does not store the kind of the"
                                 + " owner "
                                 + owner
-                                + ", or a cluster-scoped object names a namespaced owner");
+                                + ", it may live in a member, or a cluster-scoped object names a"
+                                + " namespaced owner");
                 yield false;
             }
             case GarbageAction.SetOwners(ArrayNode references) ->

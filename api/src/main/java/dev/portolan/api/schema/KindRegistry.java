@@ -138,18 +138,27 @@ public final class KindRegistry implements KindLookup {
         return Optional.ofNullable(preferred.get(type));
     }
 
-    /** A lazy initialization holder, because loading the schemas is slow. */
     /** Returns the first value of an object that a client could not decode, with its path. */
     public Optional<String> typeError(ResourceType type, Document object) {
         return byType(type).stream()
                 .flatMap(kind ->
                         SchemaValidator.validateTypes(kind.schema(), object.node())
                                 .problems()
-                                .stream())
+                                .stream()
+                                // A sum of valid counts may exceed a CRD's bounds.
+                                .filter(problem ->
+                                        problem.cause()
+                                                        == ValidationReport.Cause
+                                                                .FieldValueTypeInvalid
+                                                || (kind.applied().isEmpty()
+                                                        && problem.cause()
+                                                                == ValidationReport.Cause
+                                                                        .FieldValueInvalid)))
                 .map(problem -> problem.field() + ": " + problem.message())
                 .findFirst();
     }
 
+    /** A lazy initialization holder, because loading the schemas is slow. */
     private static final class FederationHolder {
         static final KindRegistry REGISTRY = new KindRegistry(FederationKinds.served());
     }

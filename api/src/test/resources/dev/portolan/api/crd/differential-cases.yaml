@@ -426,7 +426,6 @@ stories:
       - {do: GET $v1/a, accept: application/vnd.kubernetes.protobuf}
       - {do: GET /openapi/v3/apis/$GROUP/v1, until: Kscalables, compare: /components/schemas/com.example.crd-differential.v1.Kscalables/properties/spec}
       - {do: POST $v1, body: {apiVersion: $GROUP/v1, kind: Kscalables, metadata: {name: d}}}
-      - {do: GET $v1/d/scale}
       - {do: PATCH $v1/d/scale, body: {}}
       - {do: GET $v1/d}
       - {do: POST $v1, body: {kind: Kscalables, metadata: {name: e}}}

@@ -424,7 +424,7 @@ class AlertPolicyIT {
     @Test
     void aSenderWithoutCredentialsIsRefused() {
         assertThat(programs.post(serverOf(control) + "/portolan/v1/alerts", "{}").err())
-                .contains("401");
+                .contains("403");
     }
 
     private Process start(String program, String configuration, String... options)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,8 +82,8 @@ final class SummaryStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"alpha", "gamma"})
-    void aJobWaitsForItsPredecessorInAMemberThatIsNowExcluded(String name) {
+    @CsvSource({"alpha, false", "gamma, false", "gamma, true"})
+    void aJobWaitsForItsPredecessorInAMemberThatIsNowExcluded(String name, boolean hasFinalizer) {
         VirtualMember former = federation.member(name);
         startJob(name);
         federation.play(new Act.Wait(20));
@@ -95,8 +95,14 @@ final class SummaryStoriesTest {
                         .orElseThrow();
         former.put(pod, root -> root.withArray("/metadata/finalizers").add("example.com/slow"));
 
-        federation.play(
-                new Act.Delete(JOB), new Act.Wait(300), new Act.ChangeLeader(1), new Act.Wait(300));
+        if (hasFinalizer) {
+            federation.play(new Act.Edit(JOB, "/metadata/finalizers", "[\"example.com/hold\"]"));
+        }
+        federation.play(new Act.Delete(JOB), new Act.Wait(5));
+        if (hasFinalizer) {
+            federation.play(new Act.Edit(JOB, "/metadata/finalizers", "[]"));
+        }
+        federation.play(new Act.Wait(300), new Act.ChangeLeader(1), new Act.Wait(300));
         startJob("beta");
         federation.play(new Act.Wait(60));
         assertThat(federation.member("beta").get(JOB)).isEmpty();

@@ -240,7 +240,8 @@ public final class MemberApi {
         }
         long cost = body.length > SMALL_BODY_BYTES ? new JsonCost().of(body) : 0;
         if (cost > JsonCost.MAX_OBJECT_BYTES && !isList) {
-            throw MemberException.refused(member, "an object needs too much memory");
+            throw new MemberException(
+                    member, MemberException.Reason.SERVER_ERROR, "an object needs too much memory");
         }
         try {
             parsing.charge(cost);

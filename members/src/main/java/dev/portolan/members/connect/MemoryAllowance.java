@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * ResponseBudget} bounds only while it arrives. Thread-safe.
  */
 public final class MemoryAllowance {
+    private static final int BYTES_PER_ENTRY = 192;
+
     private final ClusterName member;
     private final String result;
     private final AtomicLong remainingBytes =
@@ -26,14 +28,21 @@ public final class MemoryAllowance {
     /**
      * Counts a further part of the result.
      *
-     * @throws MemberException REFUSED if the result has become too large
+     * @throws MemberException SERVER_ERROR if the result has become too large, which says nothing
+     *     of the objects in it
      */
     public void charge(long bytes) {
         if (remainingBytes.addAndGet(-bytes) < 0) {
-            throw MemberException.refused(
+            throw new MemberException(
                     member,
+                    MemberException.Reason.SERVER_ERROR,
                     result + " exceeds the member's share of memory; raise the Java heap size");
         }
+    }
+
+    /** Returns the memory of a small record with a name, in a map. */
+    public static long entryBytes(String name) {
+        return BYTES_PER_ENTRY + (long) Character.BYTES * name.length();
     }
 
     /** Takes back a charge, also one that has failed. */

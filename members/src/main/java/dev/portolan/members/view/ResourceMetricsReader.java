@@ -42,9 +42,6 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
 
     private static final int MAX_PODS = 150_000;
 
-    /** The memory of a node's, pod's or container's usage, without its name. */
-    private static final int BYTES_PER_ENTRY = 192;
-
     private static final String METRICS_API = "apis/metrics.k8s.io/v1beta1/";
 
     private final MemberLink.Source links;
@@ -202,7 +199,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
     }
 
     private static void charge(MemoryAllowance allowance, String name) {
-        allowance.charge(BYTES_PER_ENTRY + (long) Character.BYTES * name.length());
+        allowance.charge(MemoryAllowance.entryBytes(name));
     }
 
     private static <T> void add(List<T> items, T item, int limit) {

@@ -12,6 +12,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemoryAllowance;
 import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.autoscale.ObservedPod;
@@ -46,9 +47,6 @@ final class CopyPodReader {
     /** A pod can be replaced within a second, which no group shows. */
     private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-    /** The memory of a pod or one of its containers, without the name. */
-    private static final int BYTES_PER_ENTRY = 192;
-
     private record Read(List<PodGroup> groups, CompletableFuture<List<ObservedPod>> pods) {
         boolean answers(List<PodGroup> current) {
             return !pods.isDone() || (!pods.isCompletedExceptionally() && groups.equals(current));
@@ -63,9 +61,7 @@ final class CopyPodReader {
                                             Stream.concat(
                                                     Stream.of(pod.name()),
                                                     pod.containerRequests().keySet().stream()))
-                                    .mapToLong(name ->
-                                            BYTES_PER_ENTRY
-                                                    + (long) Character.BYTES * name.length())
+                                    .mapToLong(MemoryAllowance::entryBytes)
                                     .sum());
         }
     }

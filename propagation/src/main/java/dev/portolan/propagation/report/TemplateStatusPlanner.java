@@ -95,14 +95,7 @@ final class TemplateStatusPlanner {
                 snapshot.objects()
                         .find(key)
                         .filter(_ -> isAggregated(key.type(), snapshot))
-                        .flatMap(template ->
-                                planTemplate(template, desired, upToDate)
-                                        .filter(next -> isStorable.test(template, next))
-                                        .map(next ->
-                                                Write.replace(
-                                                        desired.map(DesiredObject::template)
-                                                                .orElse(template),
-                                                        next)));
+                        .flatMap(template -> planTemplate(template, desired, upToDate, isStorable));
         return Stream.concat(placementStatus.stream(), templateStatus.stream()).toList();
     }
 
@@ -194,10 +187,11 @@ final class TemplateStatusPlanner {
     }
 
     /** An unplaced template is updated only if it still has an aggregated status. */
-    private Optional<Document> planTemplate(
+    private Optional<Write> planTemplate(
             StoredObject template,
             Optional<DesiredObject> placed,
-            Map<ClusterName, Boolean> upToDate) {
+            Map<ClusterName, Boolean> upToDate,
+            BiPredicate<StoredObject, Document> isStorable) {
         if ((placed.isEmpty() && !TemplateStatusAggregator.isAggregated(template.content()))
                 || (!JobOutcome.appliesTo(template.key().type())
                         && JobOutcome.isFinished(template))) {
@@ -213,7 +207,9 @@ final class TemplateStatusPlanner {
                         snapshot.intents().needsConversion(template.key().type(), object))) {
             return Optional.empty(); // The status of one version does not fit another.
         }
-        Optional<Document> next = TemplateStatusAggregator.next(input);
+        Optional<Document> next =
+                TemplateStatusAggregator.next(input)
+                        .filter(changed -> isStorable.test(template, changed));
         if (template.key().type().equals(ResourceType.CRON_JOBS)) {
             if (ongoingRefusals(desired).keySet().stream().anyMatch(this::awaitsObservation)) {
                 return Optional.empty(); // A due run must not start while its copy may exist.
@@ -235,7 +231,7 @@ final class TemplateStatusPlanner {
                                     next.filter(_ -> !input.placedCopies().isEmpty())
                                             .orElse(template.content())));
         }
-        return next;
+        return next.map(changed -> Write.replace(desired.template(), changed));
     }
 
     /**

@@ -50,6 +50,8 @@ final class StatefulSetController implements SimulatedController {
                 pass.create(ResourceType.PODS, newPod(statefulSet, ordinal, pass.now()));
             } else if (PodFields.isTerminal(pod)) {
                 pass.delete(pod);
+            } else if (!PodFields.isRunning(pod) && !ControllerWrites.isTerminating(pod)) {
+                createClaims(statefulSet, ordinal(pod), pass);
             }
             if (!parallel && (pod == null || !PodFields.isReadyAndActive(pod))) {
                 return;

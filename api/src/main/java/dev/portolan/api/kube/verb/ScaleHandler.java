@@ -43,10 +43,7 @@ final class ScaleHandler {
                         .orElseThrow(() -> ApiErrors.notFound(request.key()));
         Document served = VersionConversion.served(request.kind(), object).render();
         if (request.kind().lacksReplicas(served)) {
-            String problem = aboutReplicas(request, "does not exist");
-            throw new ApiException(
-                    ApiErrors.internal(problem)
-                            .withCauses(List.of(new StatusCause("", "", problem))));
+            throw ApiErrors.badRequest(aboutReplicas(request, "does not exist"));
         }
         return ApiResponse.json(200, scaleOf(request, served));
     }

@@ -131,16 +131,7 @@ public final class TestWebhookServer implements AutoCloseable {
                             "add",
                             "/data/b",
                             "\"" + request.at("/object/data/a").asText() + "\"");
-            case "describe" ->
-                    response.putArray("warnings")
-                            .add(
-                                    "name="
-                                            + request.path("name").asText()
-                                            + ","
-                                            + request.at("/object/metadata/name").asText()
-                                            + " managers="
-                                            + request.at("/object/metadata")
-                                                    .findValuesAsText("manager"));
+            case "describe" -> response.putArray("warnings").add(describe(request));
             case "bad-patch" -> patch(response, "remove", "/missing/field", "1");
             case "unknown-field" -> patch(response, "add", "/unknown", "1");
             case "one-more" ->
@@ -165,6 +156,14 @@ public final class TestWebhookServer implements AutoCloseable {
         byte[] body = (path.equals("garbage") ? "<html>" : review.toString()).getBytes(UTF_8);
         exchange.sendResponseHeaders(path.equals("server-error") ? 500 : 200, body.length);
         exchange.getResponseBody().write(body);
+    }
+
+    private static String describe(JsonNode request) {
+        return "name=%s,%s managers=%s"
+                .formatted(
+                        request.path("name").asText(),
+                        request.at("/object/metadata/name").asText(),
+                        request.at("/object/metadata").findValuesAsText("manager"));
     }
 
     private static void sendEndlessly(HttpExchange exchange, boolean fast)

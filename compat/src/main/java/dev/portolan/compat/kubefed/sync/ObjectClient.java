@@ -3,6 +3,7 @@ package dev.portolan.compat.kubefed.sync;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
@@ -67,6 +68,9 @@ public record ObjectClient(Transport transport, boolean isDryRun) {
     List<String> delete(UserIdentity user, ServedKind kind, StoredObject object) {
         ObjectNode options = ResponseJson.newObject();
         options.putObject("preconditions").put("uid", object.content().uid());
+        if (!OwnerState.hasPolicyFinalizer(object.content())) {
+            options.put("propagationPolicy", "Background");
+        }
         return send(user, "DELETE", kind, object.key(), options);
     }
 

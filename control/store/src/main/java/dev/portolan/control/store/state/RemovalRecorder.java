@@ -142,9 +142,7 @@ final class RemovalRecorder {
             placement.ifPresent(found -> recordKeeping(found, key, found.objects(key)));
             if (placement.filter(found -> hasNoCopies(object, found)).isEmpty()) {
                 recordDeletion(TemplateRef.of(object), object);
-                placement
-                        .filter(found -> found.spec().request().pods() > 0)
-                        .ifPresent(found -> recordPods(key, found));
+                placement.ifPresent(found -> recordPods(object, found));
             }
         }
     }
@@ -152,9 +150,12 @@ final class RemovalRecorder {
     /**
      * The Placement's memory of its members ends with it, but their pods may take longer to stop.
      */
-    private void recordPods(ResourceKey workload, Placement placement) {
+    private void recordPods(StoredObject workload, Placement placement) {
+        if (placement.spec().request().pods() == 0 || hasNoCopies(workload, placement)) {
+            return;
+        }
         updateByName(
-                workload,
+                workload.key(),
                 known -> {
                     Set<ClusterName> members = new HashSet<>(known.podsIn());
                     members.addAll(placement.members());
@@ -218,6 +219,8 @@ final class RemovalRecorder {
                     template.map(found -> reasonForEnd(before, stored.created(), found))
                             .orElse(Reason.Deleted);
             recordDeparture(before, template, before.members(), reason.of(source));
+            template.filter(found -> ObjectFields.isTerminating(found.content()))
+                    .ifPresent(found -> recordPods(found, before));
         }
     }
 
