@@ -68,12 +68,13 @@ class ApiControllersIT {
     @Test
     void aJobOrphansItsDependentsByDefaultButNotWhenItIsCollected() {
         String jobs = "/apis/batch/v1/namespaces/default/jobs";
-        String job =
-                "{'metadata':{'name':'%s',%s},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}";
+
         String parent = owners(create("parent", ""));
         for (String name : List.of("deleted", "collected")) {
-            String uid =
-                    api.expect(201, "root", "POST", jobs, job.formatted(name, parent)).json().uid();
+            String job =
+                    "{'metadata':{'name':'%s',%s},'spec':{'template':{'spec':{'restartPolicy':'Never','containers':[{'name':'c','image':'i'}]}}}}"
+                            .formatted(name, parent);
+            String uid = api.expect(201, "root", "POST", jobs, job).json().uid();
             create(
                     "of-" + name,
                     owners(
@@ -426,7 +427,6 @@ class ApiControllersIT {
                         .doesNotContain("\"delete\""));
     }
 
-    /** Creates a ConfigMap, and returns a blocking owner reference to it. */
     /** Creates the namespace shop, and returns its path. */
     private String createShop() {
         api.expect(201, "root", "POST", "/api/v1/namespaces", "{'metadata': {'name': 'shop'}}");
@@ -444,6 +444,7 @@ class ApiControllersIT {
                         + "}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}");
     }
 
+    /** Creates a ConfigMap, and returns a blocking owner reference to it. */
     private String create(String name, String metadata) {
         InProcessApiClient.Response created =
                 api.post(
