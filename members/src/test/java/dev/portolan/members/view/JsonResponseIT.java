@@ -119,7 +119,6 @@ class JsonResponseIT {
     void ownersAreCachedUpToASizeAndUnknownKindsStopCausingDiscoveries()
             throws InterruptedException {
         var member = new ClusterName("fra");
-        String owner = "{\"metadata\": {\"name\": \"%s\", \"uid\": \"%s\"}}";
         String resources =
                 """
                 {"groupVersion": "v1", "resources": [{"name": "pods", "kind": "Pod", "namespaced": true}]}\
@@ -134,7 +133,8 @@ class JsonResponseIT {
                             request.response()
                                     .end(
                                             request.path().contains("/pods/")
-                                                    ? owner.formatted("x".repeat(2 << 20), name)
+                                                    ? "{\"metadata\": {\"name\": \"%s\", \"uid\": \"%s\"}}"
+                                                            .formatted("x".repeat(2 << 20), name)
                                                     : resources);
                         })
                         .listen(0, "127.0.0.1")
