@@ -24,8 +24,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +55,12 @@ final class LabReplay implements AutoCloseable {
 
     /** The time in which the leader's lease tells the members of its latest writes. */
     private static final Duration LEASE_RENEWAL = Duration.ofSeconds(12);
+
+    /**
+     * The age of all pods before an outage that moves replicas. When these return, a ReplicaSet
+     * stops the newer pods only if the ages differ by a power of two (KEP-2185).
+     */
+    private static final Duration POD_AGE = Duration.ofSeconds(150);
 
     private final LabControlApi control;
     private final Map<String, LabApi> members = new TreeMap<>();
@@ -209,6 +217,9 @@ final class LabReplay implements AutoCloseable {
                 lab("start", "control-1");
             }
             case Act.Outage outage -> {
+                if (outage.seconds() >= PacedHistory.LONG_OUTAGE_SECONDS) {
+                    awaitOldPods();
+                }
                 setFault(outage, true);
                 try {
                     Thread.sleep(Duration.ofSeconds(outage.seconds()));
@@ -218,6 +229,19 @@ final class LabReplay implements AutoCloseable {
             }
             default -> throw new IllegalArgumentException("the lab cannot play " + step.act());
         }
+    }
+
+    private void awaitOldPods() throws InterruptedException {
+        Instant newest =
+                members.values().stream()
+                        .flatMap(member -> member.list(ResourceType.PODS).stream())
+                        .filter(pod ->
+                                Observer.NAMESPACES.contains(pod.key().namespace())
+                                        && pod.content().labels().containsKey("pod-template-hash"))
+                        .flatMap(pod -> pod.content().createdAt().stream())
+                        .max(Comparator.naturalOrder())
+                        .orElse(Instant.EPOCH);
+        Thread.sleep(Duration.between(Instant.now(), newest.plus(POD_AGE)));
     }
 
     private static void replaceLeader(String... command) throws InterruptedException {

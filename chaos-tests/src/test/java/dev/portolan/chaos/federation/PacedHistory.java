@@ -45,7 +45,7 @@ final class PacedHistory {
      */
     private static final int SHORT_OUTAGE_SECONDS = 5;
 
-    private static final int LONG_OUTAGE_SECONDS = 120;
+    static final int LONG_OUTAGE_SECONDS = 120;
 
     private static final Set<VirtualMember.Fault> LAB_FAULTS =
             Set.of(
