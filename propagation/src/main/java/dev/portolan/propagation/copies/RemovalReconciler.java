@@ -235,7 +235,10 @@ public final class RemovalReconciler implements Reconciler<TemplateRef> {
 
     private boolean mayHavePods(ClusterName member, ResourceKey workload) {
         MemberView view = leader.views().view(member);
-        return !view.observed() || !view.isReady() || view.workloads().containsKey(workload);
+        return !view.observed()
+                || !view.isReady()
+                || view.workloads().containsKey(workload)
+                || view.truncatedNamespaces().contains(workload.namespace());
     }
 
     private static boolean isInPlacement(ResourceKey key, FederationSnapshot snapshot) {
