@@ -1,4 +1,7 @@
 package dev.portolan.control.store;
+import dev.portolan.model.cluster.TemplateRef;
+import dev.portolan.model.cluster.Removal;
+import java.util.function.Function;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -188,4 +191,20 @@ final class QuotaEnforcerTest {
     private static ResourceKey key(String namespace, String name) {
         return new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of(namespace), name);
     }
+
+@Test void aNamespaceWhoseRemovalsPileUpGetsNoNewPlacements() {
+PlanCommitter committer = quota.limiting(_ -> new PlanCommitter.Committed(Revision.ZERO));
+Function<String, PlanCommitter.Commit> placing = namespace -> new PlanCommitter.Commit(new ResourceKey(ResourceType.PLACEMENTS, Namespace.of(namespace), "a"), content(100), Optional.empty(), key(namespace, "a"), Revision.ZERO, new Term(1));
+for (int i = 0; i < 9; i++) {
+assertThat(committer.commit(placing.apply("shop"))).isNotNull();
+TemplateRef template = TemplateRef.named(key("shop", "gone-" + i));
+unlimitedStore.write(Write.create(Removal.key(template), Removal.of(template).toDocument()));
+}
+
+assertThatThrownBy(() -> committer.commit(placing.apply("shop"))).hasMessageContaining("Removals");
+assertThat(committer.commit(placing.apply("other"))).isNotNull();
+create("shop", "a", 0);
+unlimitedStore.write(new Write.Delete(Removal.key(TemplateRef.named(key("shop", "gone-0"))), Optional.empty()));
+assertThat(committer.commit(placing.apply("shop"))).isNotNull();
+}
 }

@@ -302,7 +302,7 @@ public final class FederationState implements StoreState {
                         objects.put(key, after),
                         history.append(event, limits()),
                         ledger.with(key, after),
-                        usage.plus(key, StorageUsage.Amount.growth(before, content)),
+                        usage.plus(after, StorageUsage.Amount.growth(before, content)),
                         grants,
                         leases,
                         sessions,

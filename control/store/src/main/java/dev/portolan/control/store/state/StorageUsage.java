@@ -1,4 +1,5 @@
 package dev.portolan.control.store.state;
+import dev.portolan.model.object.ObjectFields;
 
 import dev.portolan.model.collection.PersistentSortedMap;
 import dev.portolan.model.resource.Document;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * checked. Derived from the objects, never stored. Immutable.
  */
 public final class StorageUsage {
-    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty());
+    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty(), PersistentSortedMap.empty());
 
     /**
      * The memory of an object's key and of its entries in the indexes of the store and the control
@@ -48,7 +49,10 @@ public final class StorageUsage {
     private final Amount total;
     private final PersistentSortedMap<Namespace, Amount> byNamespace;
 
-    private StorageUsage(Amount total, PersistentSortedMap<Namespace, Amount> byNamespace) {
+    private final PersistentSortedMap<Namespace, Amount> removals;
+
+private StorageUsage(Amount total, PersistentSortedMap<Namespace, Amount> byNamespace, PersistentSortedMap<Namespace, Amount> removals) {
+this.removals = removals;
         this.total = total;
         this.byNamespace = byNamespace;
     }
@@ -56,7 +60,7 @@ public final class StorageUsage {
     static StorageUsage of(Iterable<StoredObject> objects) {
         StorageUsage usage = EMPTY;
         for (StoredObject object : objects) {
-            usage = usage.plus(object.key(), Amount.of(object.content()));
+            usage = usage.plus(object, Amount.of(object.content()));
         }
         return usage;
     }
@@ -74,27 +78,28 @@ public final class StorageUsage {
         return byNamespace.get(namespace).orElse(Amount.ZERO);
     }
 
-    /**
-     * A Removal counts for nothing, so that a deletion frees its quota and uses nobody else's. Any
-     * member can add MemberServices to a namespace, so they count only in the total.
-     */
-    StorageUsage plus(ResourceKey key, Amount change) {
-        if (change.equals(Amount.ZERO) || key.type().equals(ResourceType.REMOVALS)) {
-            return this;
-        }
-        if (key.type().equals(ResourceType.MEMBER_SERVICES)) {
-            return new StorageUsage(total.plus(change), byNamespace);
-        }
-        Namespace namespace = key.namespace();
-        Amount sum = in(namespace).plus(change);
-        return new StorageUsage(
-                total.plus(change),
-                sum.objects() == 0
-                        ? byNamespace.remove(namespace)
-                        : byNamespace.put(namespace, sum));
-    }
+    /** Returns the number of Removals whose templates are or were in a namespace. */
+public long removalsOf(Namespace namespace) {
+return removals.get(namespace).orElse(Amount.ZERO).objects();
+}
 
-    StorageUsage without(StoredObject object) {
-        return plus(object.key(), Amount.ZERO.minus(Amount.of(object.content())));
+/** A Removal counts apart, so that a deletion frees its quota and uses nobody else's. Any member can add MemberServices to a namespace, so they count only in the total. */
+StorageUsage plus(StoredObject object, Amount change) {
+ResourceKey key = object.key();
+if (change.equals(Amount.ZERO)) { return this; }
+if (key.type().equals(ResourceType.REMOVALS)) {
+Namespace origin = ObjectFields.tryRead(object.content(), removal -> Namespace.of(removal.text("spec", "template", "namespace"))).orElse(Namespace.NONE);
+return new StorageUsage(total, byNamespace, plus(removals, origin, change));
+}
+return new StorageUsage(total.plus(change), key.type().equals(ResourceType.MEMBER_SERVICES) ? byNamespace : plus(byNamespace, key.namespace(), change), removals);
+}
+
+private static PersistentSortedMap<Namespace, Amount> plus(PersistentSortedMap<Namespace, Amount> amounts, Namespace namespace, Amount change) {
+Amount sum = amounts.get(namespace).orElse(Amount.ZERO).plus(change);
+return sum.objects() == 0 ? amounts.remove(namespace) : amounts.put(namespace, sum);
+}
+
+StorageUsage without(StoredObject object) {
+        return plus(object, Amount.ZERO.minus(Amount.of(object.content())));
     }
 }
