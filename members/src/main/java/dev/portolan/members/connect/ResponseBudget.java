@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /**
  * An HTTP interceptor that limits the total memory of one API server's in-flight responses, and
  * aborts the response that exceeds the limit. A watch is charged only for its current line. Each
- * continuation page adds a fixed charge until the list restarts, which stops endless paging.
+ * continuation page adds a fixed charge until the list restarts, which stops endless paging. A finished page is no longer charged, but is parsed at once on the connection's event loop, so there is only one such page.
  *
  * <p>A list page may take a quarter of the budget. After a larger one, the page size of that
  * collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.

@@ -34,7 +34,10 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
      * The overhead of a tree node, its map entry and its string headers, in addition to {@link
      * #weight}.
      */
-    private static final long TREE_BYTES_PER_VALUE = 80;
+    static final int TREE_BYTES_PER_VALUE = 80;
+
+/** The map or list of an object or array, with its table, beyond {@link #TREE_BYTES_PER_VALUE}. */
+static final int TREE_BYTES_PER_CONTAINER = 112;
 
     /** The cached last result of {@link #decodeCached}; volatile for safe publication. */
     private volatile @Nullable WeakReference<Object> decodedCache;
@@ -242,10 +245,10 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
 
     /** Returns the approximate memory of the document as a parsed tree, without parsing it. */
     public long treeBytes() {
-        return weight() + TREE_BYTES_PER_VALUE * valueCount();
+        return weight() + treeOverheadBytes();
     }
 
-    abstract int valueCount();
+    abstract int treeOverheadBytes();
 
     /**
      * Returns true if both documents have the same content. Unlike {@link #equals}, it compares

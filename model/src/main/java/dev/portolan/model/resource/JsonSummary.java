@@ -7,9 +7,9 @@ package dev.portolan.model.resource;
  *
  * @param weight see {@link Document#weight}
  * @param fingerprint a hash of the content
- * @param valueCount the number of JSON values
+ * @param treeOverheadBytes the memory of the parsed tree beyond {@code weight}
  */
-record JsonSummary(long weight, int fingerprint, int valueCount) {
+record JsonSummary(long weight, int fingerprint, int treeOverheadBytes) {
     /** The weight of each JSON value in addition to its characters. */
     static final int WEIGHT_PER_VALUE = 16;
 

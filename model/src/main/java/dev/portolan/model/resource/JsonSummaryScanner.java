@@ -1,4 +1,5 @@
 package dev.portolan.model.resource;
+import com.google.common.primitives.Ints;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -33,7 +34,7 @@ final class JsonSummaryScanner {
     private final byte[] json;
     private int position;
     private int depth;
-    private int valueCount;
+    private long treeOverheadBytes;
     private long weight;
 
     JsonSummaryScanner(byte[] json) {
@@ -49,7 +50,7 @@ final class JsonSummaryScanner {
             if (position != json.length) {
                 throw malformed();
             }
-            return new JsonSummary(weight, fingerprint, valueCount);
+            return new JsonSummary(weight, fingerprint, Ints.saturatedCast(treeOverheadBytes));
         } catch (IndexOutOfBoundsException e) {
             throw new DocumentException("", "is truncated JSON");
         }
@@ -57,7 +58,7 @@ final class JsonSummaryScanner {
 
     private int scanValue() {
         weight += JsonSummary.WEIGHT_PER_VALUE;
-        valueCount++;
+        treeOverheadBytes += Document.TREE_BYTES_PER_VALUE;
         return switch (json[position]) {
             case '{' -> scanObject();
             case '[' -> scanArray();
@@ -101,7 +102,7 @@ final class JsonSummaryScanner {
         return mix(sum);
     }
 
-    private void enterContainer() {
+    private void enterContainer() { treeOverheadBytes += Document.TREE_BYTES_PER_CONTAINER;
         position++;
         if (++depth > MAX_DEPTH) {
             throw new DocumentException("", "is nested deeper than " + MAX_DEPTH + " levels");

@@ -16,7 +16,7 @@ final class PackedDocument extends Document {
     private final byte[] json;
     private final long weight;
     private final int fingerprint;
-    private final int valueCount;
+    private final int treeOverheadBytes;
 
     /** The cached tree. Volatile for safe publication, because tree nodes have non-final fields. */
     private volatile @Nullable WeakReference<ObjectNode> tree;
@@ -24,7 +24,7 @@ final class PackedDocument extends Document {
     PackedDocument(byte[] json) {
         JsonSummary summary = JsonSummary.of(json);
         this.json = json;
-        this.valueCount = summary.valueCount();
+        this.treeOverheadBytes = summary.treeOverheadBytes();
         this.weight = summary.weight();
         this.fingerprint = summary.fingerprint();
     }
@@ -73,9 +73,7 @@ final class PackedDocument extends Document {
     }
 
     @Override
-    int valueCount() {
-        return valueCount;
-    }
+    int treeOverheadBytes() { return treeOverheadBytes; }
 
     @Override
     public long memoryBytes() {

@@ -1,4 +1,5 @@
 package dev.portolan.model.resource;
+import com.google.common.primitives.Ints;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,19 +34,11 @@ final class TreeDocument extends Document {
     }
 
     @Override
-    int valueCount() {
-        return countValues(root);
-    }
+    int treeOverheadBytes() { return Ints.saturatedCast(overheadBytes(root)); }
 
-    private static int countValues(JsonNode node) {
-        int count = 1;
-        for (JsonNode child : node) {
-            count += countValues(child);
-        }
-        return count;
-    }
+private static long overheadBytes(JsonNode node) { long bytes = TREE_BYTES_PER_VALUE + (node.isContainerNode() ? TREE_BYTES_PER_CONTAINER : 0); for (JsonNode child : node) { bytes += overheadBytes(child); } return bytes; }
 
-    @Override
+@Override
     public long memoryBytes() {
         if (memoryBytes == 0) {
             memoryBytes = Math.max(weight(), toBytes().length);

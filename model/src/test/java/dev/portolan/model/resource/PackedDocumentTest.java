@@ -220,4 +220,10 @@ class PackedDocumentTest {
         }
         return text.toString();
     }
+
+@Test void bothFormsCountTheMapOfEveryNestedObject() {
+Document nested = Document.parse("{\"\":".repeat(90) + "[]" + "}".repeat(90));
+
+assertThat(nested.pack().treeBytes()).isEqualTo(nested.treeBytes()).isGreaterThan(90 * 200);
+}
 }
