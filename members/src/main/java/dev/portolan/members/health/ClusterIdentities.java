@@ -1,4 +1,5 @@
 package dev.portolan.members.health;
+import dev.portolan.model.resource.MessageText;
 
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
@@ -44,7 +45,7 @@ public final class ClusterIdentities implements IdentityClaims {
         }
         return Optional.of(
                         cluster.api().requireSuccess("get namespace kube-system", response).uid())
-                .filter(uid -> !uid.isEmpty());
+                .filter(uid -> !uid.isEmpty()).map(MessageText::abbreviateName);
     }
 
     @Override

@@ -1,4 +1,6 @@
 package dev.portolan.members.connect;
+import dev.portolan.members.health.ClusterIdentities;
+import java.time.Instant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -321,4 +323,14 @@ class MemberConnectionIT {
         """
                 .formatted(version, plural, kind);
     }
+
+@Test void aHugeIdentityOrTokenIsNotStored() {
+String huge = "x".repeat(100_000);
+documents.put("/api/v1/namespaces/kube-system", "{'metadata': {'uid': '" + huge + "'}}");
+documents.put("/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token", "{'status': {'token': '" + huge + "'}}");
+
+try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+assertThat(ClusterIdentities.readClusterId(connection).orElseThrow()).hasSize(253);
+assertThatThrownBy(() -> MemberToken.request(connection, Duration.ofDays(1), Instant.EPOCH)).hasMessageContaining("more than 16384 characters");
+}}
 }

@@ -14,7 +14,8 @@ public final class MessageText {
     /** Leaves room for a prefix within {@link #MAX_CHARACTERS}. */
     private static final int MAX_END_CHARACTERS = 800;
 
-    private static final int MAX_LISTED = 20;
+    private static final int MAX_NAME_CHARACTERS = 253;
+private static final int MAX_LISTED = 20;
 
     private MessageText() {}
 
@@ -56,7 +57,10 @@ public final class MessageText {
         return abbreviate(message, MAX_CHARACTERS);
     }
 
-    /** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
+    /** Truncates a member's text that should be a name or an ID to the longest name in Kubernetes. */
+public static String abbreviateName(String name) { return abbreviate(name, MAX_NAME_CHARACTERS); }
+
+/** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
     public static String abbreviateMiddle(String message) {
         if (message.length() <= 2 * MAX_END_CHARACTERS) {
             return message;

@@ -1,4 +1,5 @@
 package dev.portolan.propagation.observe;
+import dev.portolan.model.resource.MessageText;
 
 import com.google.common.collect.Sets;
 
@@ -185,7 +186,7 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         dropOverflowedWatches();
         checkTruncatedNamespaces();
         String serverVersion =
-                connection.api().get("version").body().optionalText("gitVersion").orElse(version);
+                connection.api().get("version").body().optionalText("gitVersion").map(MessageText::abbreviateName).orElse(version);
         ApiCatalog catalog = connection.discover();
         if (!serverVersion.equals(version) || !catalog.equals(discovered)) {
             version = serverVersion;
