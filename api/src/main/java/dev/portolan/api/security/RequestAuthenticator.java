@@ -11,7 +11,6 @@ import io.vertx.core.http.HttpServerRequest;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -21,6 +20,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 public final class RequestAuthenticator {
     /** The prefix of the URI subject alternative names of control nodes and agents. */
     private static final String INTERNAL_URI_PREFIX = "portolan://";
+
+    /** The attribute of a subject that Kubernetes reads as the user's UID. */
+    private static final ASN1ObjectIdentifier UID = new ASN1ObjectIdentifier("1.3.6.1.4.1.57683.2");
 
     private final BearerTokens tokens;
     private final Optional<OidcTokenVerifier> oidc;
@@ -175,8 +178,14 @@ public final class RequestAuthenticator {
         if (names.isEmpty()) {
             return new AuthenticationResult.Rejected("the client certificate has no common name");
         }
+        List<String> uids = attributeValues(subject, UID);
+        if (uids.size() > 1 || uids.contains("")) {
+            return new AuthenticationResult.Rejected(
+                    "the client certificate has an empty UID, or several");
+        }
+        List<String> groups = attributeValues(subject, BCStyle.O);
         return new AuthenticationResult.Authenticated(
-                new UserIdentity(names.getFirst(), attributeValues(subject, BCStyle.O))
+                new UserIdentity(names.getFirst(), groups, String.join("", uids), Map.of())
                         .withAuthenticatedGroup()
                         .withDetail("credential-id", "X509SHA256=" + fingerprint(certificate)));
     }
@@ -210,7 +219,8 @@ public final class RequestAuthenticator {
 
     private static List<String> attributeValues(X500Name subject, ASN1ObjectIdentifier attribute) {
         return Stream.of(subject.getRDNs(attribute))
-                .map(RDN::getFirst)
+                .flatMap(rdn -> Stream.of(rdn.getTypesAndValues()))
+                .filter(pair -> pair.getType().equals(attribute))
                 .map(pair -> plainText(pair.getValue()))
                 .toList();
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param user the common name of the client certificate, or the token's user
  * @param groups the organizations of the client certificate, or the token's groups
- * @param uid the UID of the ServiceAccount, or empty
+ * @param uid the UID of the ServiceAccount or in the client certificate, or empty
  * @param extra details of the credential, which only admission and reviews see
  */
 public record UserIdentity(
