@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema;
 import dev.portolan.model.control.TemplateWriter;
+import dev.portolan.model.resource.ResourceType;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -83,7 +84,8 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                 diffsOf(
                         new VersionedValue(versions, live, apiVersion),
                         new VersionedValue(versions, updated, apiVersion));
-        FieldOwnership others = collapseAtomic(versions).releaseFromOtherManagers(manager, diffs);
+        FieldOwnership others =
+                reconciled(versions, apiVersion).releaseFromOtherManagers(manager, diffs);
         FieldDiff diff = diffs.apply(apiVersion);
         FieldSet managerSet =
                 others.fieldsOf(manager).difference(diff.removed()).union(diff.changed());
@@ -105,7 +107,7 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
         Schema schema = versions.schemaOf(apiVersion);
         var merged =
                 new VersionedValue(versions, ApplyMerger.merge(schema, live, config), apiVersion);
-        FieldOwnership before = collapseAtomic(versions);
+        FieldOwnership before = reconciled(versions, apiVersion);
         FieldSet appliedFields = merged.withoutIgnored(FieldSetCollector.collect(schema, config));
         FieldOwnership claimed =
                 before.yielding(appliedFields)
@@ -147,9 +149,13 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                         : owned.fields());
     }
 
-    private FieldOwnership collapseAtomic(ApiVersions versions) {
-        return mapManagers(
-                (_, owned) -> owned.fields().collapseAtomic(versions.schemaOf(owned.apiVersion())));
+    /** Collapses atomic fields. As in Kubernetes, the managers of another API group are dropped. */
+    private FieldOwnership reconciled(ApiVersions versions, String apiVersion) {
+        String group = ResourceType.groupOf(apiVersion);
+        return mapManagers((_, owned) ->
+                ResourceType.groupOf(owned.apiVersion()).equals(group)
+                        ? owned.fields().collapseAtomic(versions.schemaOf(owned.apiVersion()))
+                        : FieldSet.EMPTY);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.portolan.api.kube.verb;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
@@ -199,13 +200,19 @@ final class ApplyHandler {
                         old,
                         conversion.toStored(applied.mutableCopy()),
                         conversion.toStored(config.deepCopy()));
-        authored = dynamicAdmission.mutate(request, authored, Optional.of(current), now).object();
-        ObjectNode next = MetadataRules.prepareForUpdate(request, request.key(), old, authored);
-        copyManagedFields(next, applied);
+        JsonNode owners = applied.at("metadata", "managedFields");
+        DynamicAdmissionStage.Mutated mutated =
+                dynamicAdmission.mutate(
+                        request,
+                        authored,
+                        Optional.of(current),
+                        written -> ManagedFieldsUpdater.withFields(written, owners));
+        ObjectNode next =
+                MetadataRules.prepareForUpdate(request, request.key(), old, mutated.object());
         KindNormalizer.normalize(request.kind(), next);
         AdmittedObject admitted = pipeline.admit(request, next, Optional.of(old));
         return updateHandler
-                .persist(request, current, admitted.content())
+                .persist(request, current, mutated.recordOwners().apply(admitted.content()))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 
@@ -243,17 +250,6 @@ final class ApplyHandler {
                         .toList();
         return new ApiException(
                 new FailureStatus(409, "Conflict", conflicts.message()).withCauses(causes));
-    }
-
-    /**
-     * Copies the new managedFields, which a status apply would lose because it keeps the old
-     * metadata.
-     */
-    private static void copyManagedFields(ObjectNode next, Document applied) {
-        if (applied.has("metadata", "managedFields")) {
-            next.withObject("/metadata")
-                    .set("managedFields", applied.at("metadata", "managedFields").deepCopy());
-        }
     }
 
     private static void requireNoManagedFields(ObjectNode config) {

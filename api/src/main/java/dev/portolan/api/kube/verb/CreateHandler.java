@@ -118,7 +118,11 @@ final class CreateHandler {
                         request,
                         request.conversion().toStored(decoded.object()),
                         Optional.empty(),
-                        now);
+                        next ->
+                                request.isApply()
+                                        ? next
+                                        : ManagedFieldsUpdater.recordUpdate(
+                                                request, Optional.empty(), next, now));
         ObjectNode object = mutated.object();
         if (needsGeneratedName(object)) {
             String prefix = object.at("/metadata/generateName").asText();

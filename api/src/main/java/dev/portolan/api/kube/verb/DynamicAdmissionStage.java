@@ -23,7 +23,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.ReservationAnnotation;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -51,16 +50,15 @@ public final class DynamicAdmissionStage {
 
     /**
      * Calls the mutating webhooks. Defaults that they leave alone do not become authored, and no
-     * field manager owns what they add. Takes ownership of {@code object}.
+     * field manager owns what they add, unless they say so. Takes ownership of {@code object}.
+     *
+     * @param recordOwners adds the managedFields that the client's own write results in
      */
     Mutated mutate(
-            ResourceRequest request, ObjectNode object, Optional<StoredObject> old, Instant now) {
-        UnaryOperator<Document> recordOwners =
-                next ->
-                        request.isApply()
-                                ? next
-                                : ManagedFieldsUpdater.recordUpdate(
-                                        request, old.map(StoredObject::content), next, now);
+            ResourceRequest request,
+            ObjectNode object,
+            Optional<StoredObject> old,
+            UnaryOperator<Document> recordOwners) {
         // A change of the scale is admitted as a Scale, and not again as a change of its parent.
         if (request.isScale()) {
             return new Mutated(admitScale(request, object, old.orElseThrow()), recordOwners);
@@ -93,6 +91,9 @@ public final class DynamicAdmissionStage {
         if (changed.isEmpty()) {
             return new Mutated(object, recordOwners);
         }
+        JsonNode admitted =
+                ManagedFieldsUpdater.afterWebhooks(
+                        owners.get(), changed.get().at("/metadata/managedFields"));
         KindNormalizer.normalize(kind, object);
         return new Mutated(
                 AuthoredForm.of(
@@ -100,7 +101,7 @@ public final class DynamicAdmissionStage {
                         Document.wrap(object),
                         (ObjectNode) changed.get(),
                         MissingNode.getInstance()),
-                next -> ManagedFieldsUpdater.withFields(next, owners.get()));
+                next -> ManagedFieldsUpdater.withFields(next, admitted));
     }
 
     /** Returns what the client itself writes. An apply has already recorded its fields. */

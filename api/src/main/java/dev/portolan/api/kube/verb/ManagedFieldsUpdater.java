@@ -54,15 +54,41 @@ final class ManagedFieldsUpdater {
         return withFields(next, managedFields);
     }
 
-    /** Returns an object with other managedFields, or with none for a missing node. */
+    /** Returns an object with other managedFields, or with none for a missing or empty list. */
     static Document withFields(Document next, JsonNode managedFields) {
         return next.edit(root -> {
-            if (managedFields.isMissingNode()) {
+            if (managedFields.isEmpty()) {
                 root.withObject("/metadata").remove("managedFields");
             } else {
                 root.withObject("/metadata").set("managedFields", managedFields);
             }
         });
+    }
+
+    /** Returns the managedFields that mutating webhooks leave, or the earlier ones if invalid. */
+    static JsonNode afterWebhooks(JsonNode before, JsonNode after) {
+        if (after.valueStream().allMatch(ManagedFieldsUpdater::isValid)) {
+            return after;
+        }
+        ResponseWarnings.add(
+                ".metadata.managedFields was in an invalid state after admission; this could be"
+                        + " caused by an outdated mutating admission controller");
+        return before;
+    }
+
+    private static boolean isValid(JsonNode entry) {
+        return entry.path("operation").asText().matches("Apply|Update")
+                && !entry.path("apiVersion").asText("").isEmpty()
+                && entry.path("fieldsType").asText().equals("FieldsV1")
+                && isFieldSet(entry.path("fieldsV1"));
+    }
+
+    private static boolean isFieldSet(JsonNode set) {
+        return set.propertyStream()
+                .allMatch(field ->
+                        (field.getKey().equals(".") || field.getKey().startsWith(":", 1))
+                                && field.getValue().isObject()
+                                && isFieldSet(field.getValue()));
     }
 
     /**

@@ -119,16 +119,23 @@ final class UpdateHandler {
                         request.conversion().toStored(decoded.object()),
                         explicit);
         DynamicAdmissionStage.Mutated mutated =
-                dynamicAdmission.mutate(request, authored, Optional.of(current), now);
+                dynamicAdmission.mutate(
+                        request,
+                        authored,
+                        Optional.of(current),
+                        written ->
+                                asSubmitted.apply(
+                                        ManagedFieldsUpdater.recordUpdate(
+                                                request,
+                                                Optional.of(current.content()),
+                                                written,
+                                                now)));
         ObjectNode next =
                 MetadataRules.prepareForUpdate(
                         request, current.key(), current.content(), mutated.object());
         KindNormalizer.normalize(request.kind(), next);
         AdmittedObject admitted = pipeline.admit(request, next, Optional.of(current.content()));
-        return persist(
-                        request,
-                        current,
-                        asSubmitted.apply(mutated.recordOwners().apply(admitted.content())))
+        return persist(request, current, mutated.recordOwners().apply(admitted.content()))
                 .map(object -> new WriteResult(200, object, admitted.warnings()));
     }
 

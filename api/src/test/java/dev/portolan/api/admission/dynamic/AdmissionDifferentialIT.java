@@ -108,6 +108,9 @@ final class AdmissionDifferentialIT {
                                 policy:
                                   validations: [{expression: "false", messageExpression: "request.userInfo.uid + request.userInfo.extra['a.b/c'].join()"}]
                                 """)));
+        for (String name : List.of("rename-manager", "break-manager")) {
+            install(CASES.webhooks(name, yaml("mutating: [{path: " + name + "}]"), webhooks));
+        }
         installExamples();
         // kube-apiserver learns of each kind through its own watch, so the last objects show when
         // it is ready.
@@ -317,6 +320,29 @@ final class AdmissionDifferentialIT {
     void noManagerOwnsWhatAWebhookAdds() {
         assertThat(ownersAfterEachWrite(portolan))
                 .isEqualTo(ownersAfterEachWrite(REFERENCE.target()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rename-manager, hook, 0", "break-manager, first, 1"})
+    void keepsOnlyTheValidManagedFieldsOfAWebhook(String name, String manager, int warnings) {
+        ObjectNode object = CASES.configMap(name);
+        String path = pathOf(object) + "?fieldManager=first";
+        Map<String, String> apply = Map.of("Content-Type", "application/apply-patch+yaml");
+        for (ApiTarget target : List.of(REFERENCE.target(), portolan)) {
+            for (ApiTarget.Response response :
+                    List.of(
+                            post(target, object, "?fieldManager=first"),
+                            target.send("PATCH", path, MERGE, "{\"data\":{\"b\":\"2\"}}"),
+                            target.send("PATCH", path, apply, object.toString()))) {
+                assertThat(response.json().node().at("/metadata/managedFields/0/manager").asText())
+                        .as(response.text())
+                        .isEqualTo(manager);
+                assertThat(response.warnings())
+                        .hasSize(warnings)
+                        .allMatch(text ->
+                                text.startsWith(".metadata.managedFields was in an invalid state"));
+            }
+        }
     }
 
     private static List<Object> ownersAfterEachWrite(ApiTarget target) {

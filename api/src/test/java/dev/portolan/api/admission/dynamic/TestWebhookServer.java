@@ -132,6 +132,10 @@ public final class TestWebhookServer implements AutoCloseable {
                             "/data/b",
                             "\"" + request.at("/object/data/a").asText() + "\"");
             case "describe" -> response.putArray("warnings").add(describe(request));
+            case "rename-manager" ->
+                    patch(response, "add", "/metadata/managedFields/0/manager", "\"hook\"");
+            case "break-manager" ->
+                    patch(response, "add", "/metadata/managedFields/0/operation", "\"Other\"");
             case "bad-patch" -> patch(response, "remove", "/missing/field", "1");
             case "unknown-field" -> patch(response, "add", "/unknown", "1");
             case "one-more" ->
