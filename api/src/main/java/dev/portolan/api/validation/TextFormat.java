@@ -57,6 +57,8 @@ public enum TextFormat {
             matching(253, "(?!\\.$|\\.\\.)[-._a-zA-Z0-9]+"),
             "a valid config key must consist of at most 253 alphanumeric characters, '-', '_' or"
                     + " '.', and must not be '.' or start with '..'"),
+    CONDITION_REASON(
+            matching(Integer.MAX_VALUE, "[A-Za-z]([\\w,:]*\\w)?"), "must be like MyReason"),
     HEADER_NAME(
             matching(Integer.MAX_VALUE, "[-A-Za-z0-9]+"),
             "a valid HTTP header must consist of alphanumeric characters or '-'"),
@@ -66,6 +68,7 @@ public enum TextFormat {
     PATH_SEGMENT(
             matching(Integer.MAX_VALUE, "(?!\\.\\.?$)[^/%]*"),
             "may not be '.' or '..', and may not contain '/' or '%'"),
+    NOT_BLANK(text -> !text.isEmpty(), "must not be empty"),
     ABSOLUTE_PATH(text -> text.startsWith("/"), "must be an absolute path"),
     NO_BACKSTEPS(text -> !("/" + text + "/").contains("/../"), "must not contain '..'"),
     RELATIVE_PATH(

@@ -21,6 +21,10 @@ final class ValueRules {
             case "required" -> failIf(Field::isEmpty, field -> field.required(""));
             case "present" -> failIf(field -> !field.isPresent(), field -> field.required(""));
             case "immutable" -> ValueRules::immutable;
+            case "onceSet" ->
+                    failIf(
+                            field -> !field.isEmpty() && !field.old().isMissingNode(),
+                            ValueRules::immutable);
             case "notAbove" ->
                     failIf(
                             field ->
