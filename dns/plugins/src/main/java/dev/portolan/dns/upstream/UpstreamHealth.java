@@ -2,14 +2,16 @@ package dev.portolan.dns.upstream;
 
 import io.micrometer.core.instrument.Counter;
 
+import org.xbill.DNS.WireParseException;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The health check of one upstream. After a failed query, the upstream is probed until it responds
- * with any rcode. Thread-safe.
+ * The health check of one upstream. After a failed query, the upstream is probed until it responds,
+ * however badly. Thread-safe.
  */
 public final class UpstreamHealth implements AutoCloseable {
     private final Duration interval;
@@ -71,13 +73,15 @@ public final class UpstreamHealth implements AutoCloseable {
     private boolean probeOnce() {
         try {
             probe.send();
-            failures.set(0);
-            return true;
+        } catch (MismatchedResponseException | WireParseException _) {
+            // The upstream is alive, and may reject only the probe.
         } catch (IOException e) {
             failures.incrementAndGet();
             failedProbes.increment();
             return false;
         }
+        failures.set(0);
+        return true;
     }
 
     /** Stops probing. */

@@ -8,30 +8,39 @@ import dev.portolan.dns.wire.QueryEncoder;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
+import dev.portolan.dns.wire.ResponseCode;
 
+import org.xbill.DNS.DNSInput;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.WireParseException;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /** A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452). */
 public final class UpstreamQuery {
-    private static final int UDP_PAYLOAD_BYTES = 1232;
+    /** Larger datagrams may be fragmented, and fragments are easy to spoof (RFC 9715). */
+    private static final int MAX_UDP_PAYLOAD_BYTES = 1232;
+
+    private static final int MIN_UDP_PAYLOAD_BYTES = 512;
     private static final int FORWARDED_FLAGS =
             HeaderFlags.RECURSION_DESIRED
                     | HeaderFlags.CHECKING_DISABLED
                     | HeaderFlags.AUTHENTIC_DATA;
     private static final int PADDING_OPTION = 12;
     private static final int HEADER_BYTES = 12;
+    private static final int QDCOUNT_OFFSET = 4;
+    private static final int ARCOUNT_OFFSET = 10;
     private static final int SCOPE_PREFIX_OFFSET = 3;
 
     private final Query query;
@@ -43,12 +52,12 @@ public final class UpstreamQuery {
     }
 
     /**
-     * Encodes a query, with an OPT record (RFC 6891 §6.1.2).
+     * Encodes a query. It has EDNS only if the client's has, and no larger payload size, so that a
+     * client's fallback reaches an upstream that rejects EDNS (RFC 6891 §6.2.2).
      *
      * @param id a random message ID
      */
     public static UpstreamQuery of(Query query, int id) {
-        var edns = new Query.Edns(UDP_PAYLOAD_BYTES, 0, query.dnssecOk(), forwardedOptions(query));
         var forwarded =
                 new Query(
                         id,
@@ -57,7 +66,7 @@ public final class UpstreamQuery {
                         query.name(),
                         query.type(),
                         query.recordClass(),
-                        Optional.of(edns));
+                        query.edns().map(UpstreamQuery::forwarded));
         return new UpstreamQuery(forwarded);
     }
 
@@ -66,29 +75,76 @@ public final class UpstreamQuery {
         return bytes;
     }
 
-    /** Returns the client's EDNS options without the hop-by-hop ones. */
-    private static List<EdnsOption> forwardedOptions(Query query) {
+    /** Returns the client's OPT record without the hop-by-hop options. */
+    private static Query.Edns forwarded(Query.Edns edns) {
         List<EdnsOption> options = new ArrayList<>();
-        for (EdnsOption option : query.edns().map(Query.Edns::options).orElse(List.of())) {
+        for (EdnsOption option : edns.options()) {
             switch (option.code()) {
                 case EdnsOption.COOKIE, EdnsOption.TCP_KEEPALIVE, PADDING_OPTION -> {}
                 default -> options.add(option);
             }
         }
-        return options;
+        int payload = Math.clamp(edns.payload(), MIN_UDP_PAYLOAD_BYTES, MAX_UDP_PAYLOAD_BYTES);
+        return new Query.Edns(payload, 0, edns.dnssecOk(), options);
     }
 
     /**
      * Parses the upstream's response.
      *
      * @param source the name of the calling plugin
-     * @throws IOException if the response is malformed or does not match this query
+     * @throws WireParseException if the response is malformed
+     * @throws MismatchedResponseException if it does not match this query
      */
     public Reply parseResponse(byte[] response, int length, String source) throws IOException {
-        Message message = new Message(Arrays.copyOf(response, length));
+        if (!isAnsweredBy(response, length)) {
+            throw new MismatchedResponseException();
+        }
+        byte[] wire = Arrays.copyOf(response, length);
+        try {
+            return parseMatching(wire, source);
+        } catch (WireParseException e) {
+            correctCounts(wire);
+            Reply reply = parseMatching(wire, source);
+            // The scope of the answer went with the OPT record.
+            return query.option(EdnsOption.CLIENT_SUBNET).isPresent()
+                    ? reply.forThisClientOnly()
+                    : reply;
+        }
+    }
+
+    /**
+     * Makes the header leave out the additional section, which no answer needs, and the records
+     * that a short message lacks. A message of 512 bytes or more may have been cut on its way.
+     */
+    private static void correctCounts(byte[] wire) throws IOException {
+        var header = ByteBuffer.wrap(wire).putShort(ARCOUNT_OFFSET, (short) 0);
+        if (wire.length >= MIN_UDP_PAYLOAD_BYTES) {
+            return;
+        }
+        var input = new DNSInput(wire);
+        input.readByteArray(HEADER_BYTES);
+        for (int offset = QDCOUNT_OFFSET; offset < ARCOUNT_OFFSET; offset += 2) {
+            short present = 0;
+            for (; present < header.getChar(offset) && input.remaining() > 0; present++) {
+                var _ = new Name(input);
+                input.readU32(); // The type and class.
+                if (offset != QDCOUNT_OFFSET) {
+                    input.readU32(); // The TTL.
+                    input.readByteArray(input.readU16());
+                }
+            }
+            header.putShort(offset, present);
+        }
+    }
+
+    private Reply parseMatching(byte[] wire, String source) throws IOException {
+        var message = new Message(wire);
         Record echoed = message.getQuestion();
-        if (!isAnsweredBy(response, length) || echoed == null || !isOurQuestion(echoed)) {
-            throw new IOException("the response does not match the query");
+        if (echoed == null && message.getHeader().getFlag(org.xbill.DNS.Flags.TC)) {
+            return Reply.empty(ResponseCode.NOERROR, HeaderFlags.TRUNCATED, source, "");
+        }
+        if (echoed == null || !isOurQuestion(echoed)) {
+            throw new MismatchedResponseException();
         }
         return toReply(message, source);
     }

@@ -37,8 +37,12 @@ final class TcpUpstreamConnection implements UpstreamConnection {
                         .put(bytes)
                         .array());
         output.flush();
-        byte[] responseBytes = new byte[input.readUnsignedShort()];
-        input.readFully(responseBytes);
+        // A response with another ID repeats an earlier one. The socket's deadline ends the loop.
+        byte[] responseBytes;
+        do {
+            responseBytes = new byte[input.readUnsignedShort()];
+            input.readFully(responseBytes);
+        } while (!upstreamQuery.isAnsweredBy(responseBytes, responseBytes.length));
         return upstreamQuery.parseResponse(responseBytes, responseBytes.length, source);
     }
 

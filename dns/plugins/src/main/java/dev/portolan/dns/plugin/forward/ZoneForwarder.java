@@ -6,6 +6,7 @@ import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
+import dev.portolan.dns.upstream.MismatchedResponseException;
 import dev.portolan.dns.upstream.UpstreamOrder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
@@ -148,6 +149,10 @@ final class ZoneForwarder {
                     return reply;
                 }
                 lastResponse = reply;
+            } catch (MismatchedResponseException e) {
+                // FORMERR makes a client retry without EDNS, and is never cached.
+                lastResponse =
+                        Reply.failure(ResponseCode.FORMERR, NAME, upstream + ": " + e.getMessage());
             } catch (IOException e) {
                 upstream.health().onQueryFailed();
                 lastResponse =
@@ -166,7 +171,7 @@ final class ZoneForwarder {
         boolean clientUsesTcp = request.transport() != DnsTransport.UDP;
         boolean tcp = connection.forceTcp() || (clientUsesTcp && !connection.preferUdp());
         Reply reply = exchangeAndReport(request, upstream, tcp);
-        return reply.truncated() && clientUsesTcp && !tcp
+        return reply.truncated() && connection.preferUdp() && !tcp
                 ? exchangeAndReport(request, upstream, true)
                 : reply;
     }

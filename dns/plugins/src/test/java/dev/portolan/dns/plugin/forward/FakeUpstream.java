@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,8 +32,12 @@ final class FakeUpstream implements AutoCloseable {
     private final AtomicInteger queryCount = new AtomicInteger();
     private final AtomicInteger closedConnections = new AtomicInteger();
     private final Set<String> clients = ConcurrentHashMap.newKeySet();
-    private volatile UnaryOperator<Optional<Message>> responder;
-    private volatile int maxDatagramBytes = 4096;
+    private volatile WireResponder responder;
+
+    /** Maps a query to the messages to send. An exception closes a TCP connection. */
+    interface WireResponder {
+        List<byte[]> respond(Message query, boolean tcp) throws IOException;
+    }
 
     /**
      * Starts the server on a free loopback port.
@@ -42,7 +47,7 @@ final class FakeUpstream implements AutoCloseable {
      */
     FakeUpstream(ServerSocketFactory socketFactory, UnaryOperator<Optional<Message>> responder)
             throws IOException {
-        this.responder = responder;
+        this.responder = onWire(responder);
         this.server = socketFactory.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         this.udpSocket =
                 new DatagramSocket(server.getLocalPort(), InetAddress.getLoopbackAddress());
@@ -64,12 +69,16 @@ final class FakeUpstream implements AutoCloseable {
     }
 
     void answerWith(UnaryOperator<Optional<Message>> newResponder) {
+        responder = onWire(newResponder);
+    }
+
+    void answerOnWireWith(WireResponder newResponder) {
         responder = newResponder;
     }
 
-    /** Truncates UDP responses without setting the TC flag, as broken middleboxes do. */
-    void truncateDatagrams(int length) {
-        maxDatagramBytes = length;
+    private static WireResponder onWire(UnaryOperator<Optional<Message>> responder) {
+        return (query, _) ->
+                responder.apply(Optional.of(query)).map(Message::toWire).stream().toList();
     }
 
     String address() {
@@ -117,11 +126,9 @@ final class FakeUpstream implements AutoCloseable {
                 var packet = new DatagramPacket(buffer, buffer.length);
                 udpSocket.receive(packet);
                 clients.add("udp " + packet.getPort());
-                Optional<byte[]> reply = reply(Arrays.copyOf(buffer, packet.getLength()));
-                if (reply.isPresent()) {
-                    int length = Math.min(maxDatagramBytes, reply.get().length);
+                for (byte[] reply : replies(Arrays.copyOf(buffer, packet.getLength()), false)) {
                     udpSocket.send(
-                            new DatagramPacket(reply.get(), length, packet.getSocketAddress()));
+                            new DatagramPacket(reply, reply.length, packet.getSocketAddress()));
                 }
             }
         } catch (IOException e) {
@@ -148,10 +155,9 @@ final class FakeUpstream implements AutoCloseable {
             while (true) {
                 byte[] query = new byte[input.readUnsignedShort()];
                 input.readFully(query);
-                Optional<byte[]> reply = reply(query);
-                if (reply.isPresent()) {
-                    output.writeShort(reply.get().length);
-                    output.write(reply.get());
+                for (byte[] reply : replies(query, true)) {
+                    output.writeShort(reply.length);
+                    output.write(reply);
                     output.flush();
                 }
             }
@@ -160,9 +166,9 @@ final class FakeUpstream implements AutoCloseable {
         }
     }
 
-    private Optional<byte[]> reply(byte[] query) throws IOException {
+    private List<byte[]> replies(byte[] query, boolean tcp) throws IOException {
         queryCount.incrementAndGet();
-        return responder.apply(Optional.of(new Message(query))).map(Message::toWire);
+        return responder.respond(new Message(query), tcp);
     }
 
     @Override

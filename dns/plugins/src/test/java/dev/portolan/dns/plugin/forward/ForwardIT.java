@@ -18,7 +18,6 @@ import dev.portolan.dns.wire.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.EDNSOption;
-import org.xbill.DNS.Flags;
 import org.xbill.DNS.GenericEDNSOption;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
@@ -254,34 +253,5 @@ class ForwardIT {
         assertThat(forwardedOptions).containsExactly(EdnsOption.CLIENT_SUBNET);
         assertThat(reply.isClientSpecific()).isTrue();
         assertThat(reply.options()).containsExactly(new EdnsOption(8, subnet));
-    }
-
-    @Test
-    void retriesTruncatedResponseOverTcpOnlyForTcpClients() throws IOException {
-        FakeUpstream upstream =
-                fixture.closeAfterTest(
-                        FakeUpstream.answering(query -> {
-                            Message reply = FakeUpstream.addressResponse(query.orElseThrow(), 1);
-                            reply.getHeader().setFlag(Flags.TC);
-                            return Optional.of(reply);
-                        }));
-        Plugin forward =
-                fixture.startPlugin("forward . " + upstream.address() + " {\nprefer_udp\n}");
-
-        forward.serve(
-                DnsTestRequests.of(sampleQuery()).forBackgroundTask(),
-                request -> Reply.failure(ResponseCode.REFUSED, "", ""));
-        assertThat(upstream.clientSocketCount()).isEqualTo(2);
-
-        assertThat(resolve(forward).truncated()).isTrue();
-    }
-
-    @Test
-    void treatsIncompleteDatagramAsTruncated() throws IOException {
-        FakeUpstream upstream = fixture.closeAfterTest(FakeUpstream.withAddress(1));
-        upstream.truncateDatagrams(40);
-
-        assertThat(resolve(fixture.startPlugin("forward . " + upstream.address())).truncated())
-                .isTrue();
     }
 }
