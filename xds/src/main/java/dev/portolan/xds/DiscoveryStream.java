@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.Any;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.GrpcStatusMessage;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceStore;
 
@@ -242,7 +243,8 @@ final class DiscoveryStream {
     private void end(GrpcStatus status, String message) {
         if (!isClosed) {
             close();
-            var _ = responses.status(status).statusMessage(message).end();
+            responses.trailers().set(GrpcStatusMessage.TRAILER, GrpcStatusMessage.encode(message));
+            var _ = responses.status(status).end();
         }
     }
 

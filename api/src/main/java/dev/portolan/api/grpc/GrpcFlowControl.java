@@ -7,6 +7,7 @@ import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.net.GrpcStatusMessage;
 
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -90,7 +91,7 @@ final class GrpcFlowControl {
         request.response()
                 .putHeader("content-type", "application/grpc")
                 .putHeader("grpc-status", Integer.toString(status.code))
-                .putHeader("grpc-message", message.replaceAll("[^ -~]|%", "?"))
+                .putHeader(GrpcStatusMessage.TRAILER, GrpcStatusMessage.encode(message))
                 .end();
     }
 }

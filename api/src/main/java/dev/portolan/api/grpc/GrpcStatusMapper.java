@@ -7,6 +7,7 @@ import com.google.rpc.Status;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.grpc.v1.PlacementDecision;
 import dev.portolan.api.protocol.FailureStatus;
+import dev.portolan.model.net.GrpcStatusMessage;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.StoreException;
 
@@ -47,14 +48,13 @@ final class GrpcStatusMapper {
         if (failure instanceof ThrottledException throttled) {
             addPushback(response.trailers(), throttled);
         }
+        String message =
+                FailureStatus.abbreviate(String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH);
         if (status == GrpcStatus.INTERNAL) {
             LOG.error("event=grpc-call-failed", failure);
-            response.statusMessage("internal server error; see the server log");
-        } else {
-            response.statusMessage(
-                    FailureStatus.abbreviate(
-                            String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH));
+            message = "internal server error; see the server log";
         }
+        response.trailers().set(GrpcStatusMessage.TRAILER, GrpcStatusMessage.encode(message));
         response.status(status).end();
     }
 

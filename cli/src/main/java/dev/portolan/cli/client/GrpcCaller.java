@@ -1,6 +1,7 @@
 package dev.portolan.cli.client;
 
 import dev.portolan.cli.client.ClientException.Reason;
+import dev.portolan.model.net.GrpcStatusMessage;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,8 +18,10 @@ import io.vertx.grpc.common.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** A blocking client for a control node's gRPC APIs. Thread-safe. */
 public final class GrpcCaller implements AutoCloseable {
@@ -132,14 +135,24 @@ public final class GrpcCaller implements AutoCloseable {
                 : failure;
     }
 
+    /** Returns the status message of a call that has ended, or an empty string. */
+    static String statusMessage(GrpcClientResponse<?, ?> response) {
+        return Stream.of(response.trailers(), response.headers())
+                .filter(Objects::nonNull)
+                .flatMap(metadata -> metadata.getAll(GrpcStatusMessage.TRAILER).stream())
+                .findFirst()
+                .map(GrpcStatusMessage::decode)
+                .orElse("");
+    }
+
     /** Adds the server's status message, which Vert.x leaves out of its exception. */
     private static Throwable withStatusMessage(
             GrpcClientResponse<?, ?> response, Throwable failure) {
-        String message = response.statusMessage();
+        String message = statusMessage(response);
         if (!(failure instanceof InvalidStatusException)) {
             return failure;
         }
-        if (message != null && !message.isEmpty()) {
+        if (!message.isEmpty()) {
             return new ClientException(reasonOf(response.status()), message);
         }
         // Only Vert.x's own check of the message size gives this status without a message.

@@ -82,9 +82,7 @@ final class GrpcResponseStream<A> {
         if (response.status() == GrpcStatus.OK) {
             return "";
         }
-        String message = response.statusMessage();
-        return message == null || message.isEmpty()
-                ? "the server ended the call: " + response.status()
-                : message;
+        String message = GrpcCaller.statusMessage(response);
+        return message.isEmpty() ? "the server ended the call: " + response.status() : message;
     }
 }

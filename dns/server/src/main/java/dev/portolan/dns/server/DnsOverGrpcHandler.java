@@ -1,6 +1,7 @@
 package dev.portolan.dns.server;
 
 import dev.portolan.dns.wire.DnsPacket;
+import dev.portolan.model.net.GrpcStatusMessage;
 
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -80,6 +81,9 @@ final class DnsOverGrpcHandler implements Handler<HttpServerRequest> {
 
     private static void fail(
             GrpcServerRequest<Buffer, Buffer> request, GrpcStatus status, String reason) {
-        request.response().status(status).statusMessage(reason).end();
+        request.response()
+                .trailers()
+                .set(GrpcStatusMessage.TRAILER, GrpcStatusMessage.encode(reason));
+        request.response().status(status).end();
     }
 }
