@@ -44,8 +44,8 @@ import java.util.regex.Pattern;
         name = "download",
         description =
                 "Downloads and checks a backup of the control cluster, with its pki directory, from"
-                        + " an S3 bucket. The credentials come from AWS_ACCESS_KEY_ID and"
-                        + " AWS_SECRET_ACCESS_KEY.")
+                    + " an S3 bucket. The credentials come from the AWS SDK's chain, such as"
+                    + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a web identity.")
 final class DownloadCommand implements Callable<Integer> {
     private static final Pattern URL = Pattern.compile("s3://([^/]+)/?(.*)");
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -114,7 +114,7 @@ final class DownloadCommand implements Callable<Integer> {
                                         directory.get().toAbsolutePath().getParent()),
                                 ".portolan-download")
                         : Files.createTempDirectory("portolan-download");
-        try (ObjectStore bucket = new S3ObjectStore(access, IDLE_TIMEOUT)) {
+        try (ObjectStore bucket = S3ObjectStore.forCommand(access, IDLE_TIMEOUT)) {
             OwnerMarker.check(
                     bucket, access, Optional.empty(), work.resolve("scratch"), Instant.now());
             try (var repository =
@@ -192,19 +192,9 @@ final class DownloadCommand implements Callable<Integer> {
                             parts.group(2),
                             caFile.isPresent() ? InputFile.read(caFile.get()) : "",
                             Optional.empty());
-            return new BucketAccess(
-                    s3,
-                    variable("AWS_ACCESS_KEY_ID"),
-                    variable("AWS_SECRET_ACCESS_KEY"),
-                    InputFile.read(keyFile).strip());
+            return BucketAccess.fromEnvironment(s3, InputFile.read(keyFile).strip());
         } catch (IllegalArgumentException e) {
             throw new ClientException(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private static String variable(String name) {
-        return Optional.ofNullable(System.getenv(name))
-                .filter(value -> !value.isBlank())
-                .orElseThrow(() -> new ClientException("set the environment variable " + name));
     }
 }

@@ -24,11 +24,19 @@ public record BackupLocation(String name, Spec spec, Status status) {
     /** The condition that is True while the bucket responds and accepts the key. */
     public static final String READY = "Ready";
 
+    /** The origin of the credentials that sign requests to the bucket. */
+    public enum CredentialSource {
+        /** The Secret's {@code accessKeyId} and {@code secretAccessKey}. */
+        Secret,
+        /** The AWS SDK's credential chain in each control node and volume agent. */
+        Environment
+    }
+
     /**
      * The bucket, and the rules for writing to it.
      *
-     * @param secretName the Secret in {@code portolan-system} with {@code accessKeyId}, {@code
-     *     secretAccessKey} and {@code key}
+     * @param secretName the Secret in {@code portolan-system} with the encryption key as {@code
+     *     key}
      * @param readOnly whether the backups are only restored. They may then be another federation's.
      * @param controlCluster present if the control cluster is backed up here
      * @param orphanRetention the least time for which the backups of a deleted application stay;
@@ -37,10 +45,13 @@ public record BackupLocation(String name, Spec spec, Status status) {
     public record Spec(
             S3Bucket s3,
             String secretName,
+            CredentialSource credentialSource,
             boolean readOnly,
             Optional<BackupSchedule> controlCluster,
             Optional<String> orphanRetention) {
         public Spec {
+            credentialSource =
+                    credentialSource == null ? CredentialSource.Secret : credentialSource;
             if (s3 == null || secretName.isEmpty()) {
                 throw new IllegalArgumentException("s3 and secretName are required");
             }
@@ -109,11 +120,15 @@ public record BackupLocation(String name, Spec spec, Status status) {
                                 .filter(text -> !text.isEmpty())
                                 .orElseThrow(() ->
                                         new IllegalArgumentException(name + " has no " + field));
-        return new BucketAccess(
-                spec.s3(),
-                value.apply("accessKeyId"),
-                value.apply("secretAccessKey"),
-                value.apply("key"));
+        return switch (spec.credentialSource()) {
+            case Secret ->
+                    new BucketAccess(
+                            spec.s3(),
+                            value.apply("accessKeyId"),
+                            value.apply("secretAccessKey"),
+                            value.apply("key"));
+            case Environment -> BucketAccess.fromEnvironment(spec.s3(), value.apply("key"));
+        };
     }
 
     /**

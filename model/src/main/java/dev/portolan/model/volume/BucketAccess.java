@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 /**
  * The credentials for a bucket, and the key of some of its backups.
  *
+ * @param accessKeyId empty if each process signs with the credentials of its own environment
  * @param key the secret text from which the cipher's keys are derived
  */
 public record BucketAccess(S3Bucket s3, String accessKeyId, String secretAccessKey, String key) {
@@ -20,6 +21,10 @@ public record BucketAccess(S3Bucket s3, String accessKeyId, String secretAccessK
                             + MIN_KEY_CHARACTERS
                             + " random characters; create one with `openssl rand -base64 32`");
         }
+    }
+
+    public static BucketAccess fromEnvironment(S3Bucket s3, String key) {
+        return new BucketAccess(s3, "", "", key);
     }
 
     /** Returns an access whose key opens only the backups in one folder. */

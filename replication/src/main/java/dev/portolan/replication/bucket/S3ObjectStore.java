@@ -13,8 +13,6 @@ import dev.portolan.model.volume.BackupProblem.Reason;
 import dev.portolan.model.volume.BucketAccess;
 import dev.portolan.model.volume.S3Bucket;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
@@ -55,10 +53,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * An {@link ObjectStore} on the AWS SDK. Each request is tried three times. It reads no settings of
- * the machine.
- */
+/** An {@link ObjectStore} on the AWS SDK. Each request is tried three times. */
 public final class S3ObjectStore implements ObjectStore {
     /** The time for a whole request, in idle timeouts. It ends a transfer that only trickles. */
     private static final int REQUEST_TIMEOUTS = 15;
@@ -81,8 +76,22 @@ public final class S3ObjectStore implements ObjectStore {
 
     /** Creates a store that only lists and reads while {@code isPaused} is true. */
     public S3ObjectStore(BucketAccess access, Duration idleTimeout, BooleanSupplier isPaused) {
+        this(
+                new BucketCredentials(access, BucketCredentials.endpointOfProcess()),
+                idleTimeout,
+                isPaused);
+    }
+
+    /** Creates a store for a command, whose user names the endpoint and owns the credentials. */
+    public static S3ObjectStore forCommand(BucketAccess access, Duration idleTimeout) {
+        return new S3ObjectStore(
+                new BucketCredentials(access, access.s3().endpoint()), idleTimeout, () -> false);
+    }
+
+    private S3ObjectStore(
+            BucketCredentials credentials, Duration idleTimeout, BooleanSupplier isPaused) {
         this.isPaused = isPaused;
-        s3 = access.s3();
+        s3 = credentials.access().s3();
         root = s3.prefix().isEmpty() ? "" : s3.prefix() + "/";
         var http =
                 UrlConnectionHttpClient.builder()
@@ -97,10 +106,7 @@ public final class S3ObjectStore implements ObjectStore {
                 S3Client.builder()
                         .httpClientBuilder(http)
                         .region(Region.of(s3.region()))
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create(
-                                                access.accessKeyId(), access.secretAccessKey())))
+                        .credentialsProvider(credentials)
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         .serviceConfiguration(settings ->
@@ -353,6 +359,8 @@ public final class S3ObjectStore implements ObjectStore {
                                     + Strings.nullToEmpty(e.awsErrorDetails().errorMessage()))
                             .replaceFirst("[: ]+$", ""),
                     e);
+        } catch (BucketCredentials.UnavailableException e) {
+            throw new BucketException(Reason.AccessDenied, failed + e.getMessage(), e);
         } catch (SdkException | UncheckedIOException e) {
             Throwable cause = Throwables.getRootCause(e);
             boolean isSlow =

@@ -36,7 +36,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Tests the S3 client against SeaweedFS, and against a server that fails on purpose. */
 @Timeout(120)
@@ -204,43 +204,28 @@ class S3ObjectStoreIT {
     @Test
     @Tag("slow")
     void aBucketOverTlsNeedsItsAuthority() throws Exception {
-        Path certificate = directory.resolve("tls.crt");
-        Path key = directory.resolve("tls.key");
-        List<String> openssl =
-                new ArrayList<>(
-                        List.of(
-                                ExternalPrograms.require("openssl").toString(),
-                                "req",
-                                "-x509",
-                                "-nodes",
-                                "-subj",
-                                "/CN=bucket",
-                                "-addext",
-                                "subjectAltName=IP:127.0.0.1"));
-        openssl.addAll(
-                List.of(
-                        "-newkey",
-                        "rsa:2048",
-                        "-keyout",
-                        key.toString(),
-                        "-out",
-                        certificate.toString()));
-        assertThat(
-                        new ProcessBuilder(openssl)
-                                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                                .start()
-                                .waitFor())
-                .isZero();
+        String authority = Files.readString(issue("ca"));
+        Path certificate =
+                issue(
+                        "tls",
+                        "-CA",
+                        "ca.crt",
+                        "-CAkey",
+                        "ca.key",
+                        "-addext",
+                        "subjectAltName=IP:127.0.0.1",
+                        "-addext",
+                        "basicConstraints=CA:FALSE");
         int port = LoopbackPorts.allocate();
-        Function<String, BucketAccess> trusting =
-                authority ->
+        BiFunction<String, String, BucketAccess> access =
+                (host, caBundle) ->
                         new BucketAccess(
                                 new S3Bucket(
-                                        "https://127.0.0.1:" + port,
+                                        "https://" + host + ":" + port,
                                         "",
                                         "secure",
                                         "",
-                                        authority,
+                                        caBundle,
                                         Optional.empty()),
                                 SeaweedFs.USER,
                                 SeaweedFs.PASSWORD,
@@ -251,18 +236,36 @@ class S3ObjectStoreIT {
                                 directory.resolve("server"),
                                 "-s3.port.https=" + port,
                                 "-s3.cert.file=" + certificate,
-                                "-s3.key.file=" + key);
-                var store =
-                        new S3ObjectStore(trusting.apply(Files.readString(certificate)), TIMEOUT)) {
+                                "-s3.key.file=" + directory.resolve("tls.key"));
+                var store = new S3ObjectStore(access.apply("127.0.0.1", authority), TIMEOUT)) {
             server.createBucket("secure", Optional.empty());
             store.put("object", certificate, Optional.empty());
             Path copy = Files.createFile(directory.resolve("copy"));
             store.get(store.list("").getFirst(), copy);
 
             assertThat(copy).hasSameBinaryContentAs(certificate);
-            assertFails(
-                    trusting.apply(""), stranger -> stranger.list(""), Reason.BucketUnreachable);
+            for (BucketAccess stranger :
+                    List.of(
+                            access.apply("127.0.0.1", ""),
+                            access.apply("127.0.0.1", Files.readString(issue("other"))),
+                            access.apply("localhost", authority))) {
+                assertFails(stranger, refused -> refused.list(""), Reason.BucketUnreachable);
+            }
         }
+    }
+
+    /** Writes a key and its certificate, which is self-signed unless the options name a CA. */
+    private Path issue(String name, String... options) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(ExternalPrograms.require("openssl").toString());
+        command.addAll(List.of("req", "-x509", "-nodes", "-newkey", "rsa:2048"));
+        command.addAll(List.of("-subj", "/CN=" + name, "-keyout", name + ".key"));
+        command.addAll(List.of("-out", name + ".crt"));
+        command.addAll(List.of(options));
+        var openssl = new ProcessBuilder(command).directory(directory.toFile());
+        assertThat(openssl.redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor())
+                .isZero();
+        return directory.resolve(name + ".crt");
     }
 
     @Test

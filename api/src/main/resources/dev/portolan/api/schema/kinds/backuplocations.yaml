@@ -49,7 +49,8 @@ spec:
                       properties:
                         mode: {type: string, enum: [Governance, Compliance], default: Governance, description: "With Governance, a specially permitted user can lift a lock. With Compliance, nobody can."}
                         duration: {$ref: dev.portolan.Duration, description: "The least time for which a backup cannot be deleted, such as 30d. A lock lasts up to a quarter longer."}
-                secretName: {type: string, minLength: 1, maxLength: 253, description: "The Secret in portolan-system with accessKeyId, secretAccessKey, and the encryption key as key."}
+                secretName: {type: string, minLength: 1, maxLength: 253, description: "The Secret in portolan-system with the encryption key as key."}
+                credentialSource: {type: string, enum: [Secret, Environment], default: Secret, description: "With Secret, that Secret also has accessKeyId and secretAccessKey. With Environment, each control node and volume agent uses the AWS SDK's credential chain, such as a web identity, for Amazon S3 or the endpoint in its own AWS_ENDPOINT_URL_S3."}
                 readOnly: {type: boolean, description: Whether the backups are only restored. They may then be another federation's.}
                 controlCluster:
                   type: object
