@@ -43,6 +43,10 @@ final class BoundedGrpcRequest extends HttpServerRequestWrapper {
         super((HttpServerRequestInternal) request);
         this.permit = permit;
         isReflection = String.valueOf(request.path()).startsWith("/grpc.reflection.");
+        if (String.valueOf(request.path()).startsWith("/grpc.")) {
+            // Only GrpcCallExecutor cancels the timer of a deadline. The client enforces these.
+            request.headers().remove("grpc-timeout");
+        }
     }
 
     @Override

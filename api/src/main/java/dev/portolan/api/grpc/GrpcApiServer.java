@@ -10,9 +10,7 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.resource.ResourceStore;
 
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.grpc.health.HealthService;
 import io.vertx.grpc.reflection.ReflectionService;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
@@ -21,6 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -106,14 +105,17 @@ public final class GrpcApiServer implements AutoCloseable {
                 new BackupRpcHandler(vertx, backupSource, callExecutor.withExecutor(backupThreads))
                         .service());
         grpc.addService(
-                HealthService.create(vertx)
-                        .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))
-                        .register(
-                                PlacementServiceGrpcService.SERVICE_NAME,
-                                () -> Future.succeededFuture(isReady.getAsBoolean()))
-                        .register(
-                                NodeServiceGrpcService.SERVICE_NAME,
-                                () -> Future.succeededFuture(true)));
+                new HealthRpcHandler(
+                                vertx,
+                                Map.of(
+                                        "",
+                                        isReady,
+                                        PlacementServiceGrpcService.SERVICE_NAME
+                                                .fullyQualifiedName(),
+                                        isReady,
+                                        NodeServiceGrpcService.SERVICE_NAME.fullyQualifiedName(),
+                                        () -> true))
+                        .service());
         grpc.addService(ReflectionService.v1());
         HttpsListener listener =
                 HttpsListener.open(

@@ -242,6 +242,9 @@ final class GrpcCallExecutor {
      * count against the user's limits.
      */
     private <Q> void onRequest(GrpcServerRequest<Q, ?> call, RequestHandler<Q> handler) {
+        // Vert.x's timer would keep a cancelled call in memory until its deadline.
+        Optional.ofNullable(call.deadline())
+                .ifPresent(deadline -> GrpcFlowControl.closed().onComplete(_ -> deadline.cancel()));
         call.handler(request -> {
             try {
                 UserIdentity caller = authHandler.caller(call);

@@ -9,7 +9,9 @@ import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.net.GrpcStatusMessage;
 
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -19,6 +21,8 @@ import java.util.Optional;
 
 /** Applies flow control to a gRPC call before its message is read. Runs on event loops. */
 final class GrpcFlowControl {
+    private static final ScopedValue<Future<Void>> CLOSED = ScopedValue.newInstance();
+
     private final Vertx vertx;
     private final FlowControl flow;
 
@@ -52,11 +56,13 @@ final class GrpcFlowControl {
         }
         RequestPermit permit = opened.get();
         connection.paceLike(permit);
+        Promise<Void> closed = Promise.promise();
         request.response()
                 .closeHandler(_ -> {
                     GrpcCallAudit.complete(request.response(), audit);
                     permit.close();
                     connection.endRequest();
+                    closed.tryComplete();
                 });
         try {
             permit.admit();
@@ -69,7 +75,8 @@ final class GrpcFlowControl {
             AuditAnnotations.sendTo(
                     audit::addAnnotation,
                     () -> {
-                        next.handle(new BoundedGrpcRequest(request, permit));
+                        ScopedValue.where(CLOSED, closed.future())
+                                .run(() -> next.handle(new BoundedGrpcRequest(request, permit)));
                         return true;
                     });
         } else {
@@ -77,6 +84,11 @@ final class GrpcFlowControl {
             request.response().putHeader("grpc-accept-encoding", "identity");
             reject(request, GrpcStatus.UNIMPLEMENTED, "compressed requests are not supported");
         }
+    }
+
+    /** Returns the end of the current call, for any reason. Call it before its handler returns. */
+    static Future<Void> closed() {
+        return CLOSED.get();
     }
 
     private static void reject(HttpServerRequest request, ThrottledException reason) {

@@ -170,9 +170,7 @@ class FlowControlTest {
         assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("unread");
     }
 
-    /**
-     * Requests beyond 1024 are rejected with an error. Beyond 2048 they do not even get a permit.
-     */
+    /** Requests beyond 256 are rejected with an error. Beyond 512 they do not even get a permit. */
     @Test
     void boundsOpenRequestsOfEachAnonymousAddress() {
         for (int i = 0; i < 256; i++) {

@@ -27,7 +27,10 @@ import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 
+import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
@@ -41,11 +44,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Tests the gRPC server's transport, authentication and flow control, with fake placement
@@ -64,6 +70,7 @@ final class GrpcApiServerIT {
                             Duration.ofMinutes(1),
                             1,
                             Duration.ofSeconds(10)));
+    private final AtomicBoolean ready = new AtomicBoolean(true);
     private final GrpcApiServer server;
     private final TestGrpcClient client;
 
@@ -84,7 +91,7 @@ final class GrpcApiServerIT {
                 operations,
                 new FakeControlCluster(),
                 target -> target.write(0),
-                () -> true);
+                ready::get);
     }
 
     @AfterEach
@@ -216,13 +223,9 @@ final class GrpcApiServerIT {
 
     @Test
     void healthCheckNeedsNoCredentials() throws Exception {
-        ServiceMethod<HealthCheckResponse, HealthCheckRequest> check =
-                TestGrpcClient.method(
-                        "grpc.health.v1.Health", "Check", HealthCheckResponse.newBuilder());
-
         assertThat(
                         client.call(
-                                        check,
+                                        health("Check"),
                                         HealthCheckRequest.newBuilder()
                                                 .setService(
                                                         "portolan.placement.v1.PlacementService")
@@ -230,6 +233,70 @@ final class GrpcApiServerIT {
                                         "")
                                 .getStatus())
                 .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+    }
+
+    @Test
+    void theHealthOfTheServerFollowsItsReadiness() throws Exception {
+        var request = HealthCheckRequest.getDefaultInstance();
+        List<HealthCheckResponse.ServingStatus> seen = new CopyOnWriteArrayList<>();
+        ready.set(false);
+        assertThat(client.call(health("Check"), request, "").getStatus())
+                .isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);
+        assertThat(
+                        client.status(
+                                health("Check"),
+                                request.toBuilder().setService("other").build(),
+                                ""))
+                .isEqualTo(GrpcStatus.NOT_FOUND);
+
+        client.open(health("Watch"), "")
+                .send(request)
+                .onSuccess(responses ->
+                        responses.handler(response -> {
+                            seen.add(response.getStatus());
+                            ready.set(true);
+                        }));
+
+        await().untilAsserted(() ->
+                assertThat(seen)
+                        .containsExactly(
+                                HealthCheckResponse.ServingStatus.NOT_SERVING,
+                                HealthCheckResponse.ServingStatus.SERVING));
+    }
+
+    @Test
+    void noTimerKeepsACancelledCall() throws Exception {
+        int idle = timerCount();
+        List<GrpcClientRequest<?, ?>> calls = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            var watch = client.open(health("Watch"), "");
+            var explain = client.open(PlacementServiceGrpcClient.Explain, "secret");
+            watch.timeout(1, TimeUnit.HOURS).write(HealthCheckRequest.getDefaultInstance());
+            explain.timeout(1, TimeUnit.HOURS).write(explainRequest("slow"));
+            calls.addAll(List.of(watch, explain));
+        }
+        await().untilAsserted(
+                        () -> assertThat(timerCount()).isGreaterThanOrEqualTo(idle + calls.size()));
+
+        calls.forEach(GrpcClientRequest::cancel);
+
+        await().untilAsserted(() -> assertThat(timerCount()).isLessThan(idle + 10));
+        operations.releaseSlowCall();
+    }
+
+    private int timerCount() throws ReflectiveOperationException {
+        var field = AbstractScheduledEventExecutor.class.getDeclaredField("scheduledTaskQueue");
+        field.setAccessible(true);
+        int count = 0;
+        for (var eventLoop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
+            count += field.get(eventLoop) instanceof Collection<?> timers ? timers.size() : 0;
+        }
+        return count;
+    }
+
+    private static ServiceMethod<HealthCheckResponse, HealthCheckRequest> health(String method) {
+        return TestGrpcClient.method(
+                "grpc.health.v1.Health", method, HealthCheckResponse.newBuilder());
     }
 
     @Test
