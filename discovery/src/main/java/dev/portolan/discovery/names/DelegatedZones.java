@@ -39,9 +39,11 @@ final class DelegatedZones {
         RESERVED.forEach(zone -> addAncestors(zone, zoneAncestors));
     }
 
-    /** Returns true if a delegated zone begins at or below the name. */
+    /** Returns true if a delegated or reserved zone begins at or below the name. */
     boolean leadsToZone(String name) {
-        return namespacesByZone.containsKey(name) || zoneAncestors.contains(name);
+        return namespacesByZone.containsKey(name)
+                || zoneAncestors.contains(name)
+                || RESERVED.contains(name);
     }
 
     /**

@@ -75,6 +75,12 @@ final class GlobalNamesBuilderTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster.local", "clusterset.local"})
+    void noWildcardCoversAServiceDiscoveryZone(String zone) {
+        assertThat(new GlobalNamesBuilder().build().exists(zone)).isTrue();
+    }
+
     private static StoredObject randomObject(Random random) {
         String name = "object-" + random.nextInt(3);
         var key =
