@@ -16,11 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The resources that a member cluster's API server serves, according to API discovery.
  *
- * @param resources in discovery order; a group's preferred version comes first
+ * @param resources in discovery order; a group's preferred version comes first. Those with longer
+ *     names than a CRD can have are dropped
  * @param unavailableGroups the groups whose aggregated API server is down, so that their resources
  *     may be missing
  */
@@ -28,7 +30,7 @@ public record ApiCatalog(List<Resource> resources, Set<String> unavailableGroups
     public static final ApiCatalog EMPTY = new ApiCatalog(List.of(), Set.of());
 
     public ApiCatalog {
-        resources = List.copyOf(resources);
+        resources = resources.stream().filter(Resource::hasValidLengths).toList();
         unavailableGroups = Set.copyOf(unavailableGroups);
     }
 
@@ -41,10 +43,20 @@ public record ApiCatalog(List<Resource> resources, Set<String> unavailableGroups
                     + "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,"
                     + "application/json";
 
+    private static final int MAX_GROUP_LENGTH = 253;
+    private static final int MAX_NAME_LENGTH = 63;
+
     /** A kind in one version of its group. */
     public record Resource(ResourceType type, String version, String kind, boolean namespaced) {
         public String apiVersion() {
             return type.group().isEmpty() ? version : type.group() + "/" + version;
+        }
+
+        /** One huge group or version in a document would be repeated for each of its resources. */
+        private boolean hasValidLengths() {
+            return type.group().length() <= MAX_GROUP_LENGTH
+                    && Stream.of(version, kind, type.plural())
+                            .allMatch(name -> name.length() <= MAX_NAME_LENGTH);
         }
 
         /** Sets apiVersion and kind, which list items lack. Takes ownership of {@code object}. */

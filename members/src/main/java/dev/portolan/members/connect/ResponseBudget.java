@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 /**
  * An HTTP interceptor that limits the total memory of one API server's in-flight responses, and
  * aborts the response that exceeds the limit. A watch is charged only for its current line. Each
- * continuation page adds a fixed charge until the list restarts, which stops endless paging. A finished page is no longer charged, but is parsed at once on the connection's event loop, so there is only one such page.
+ * continuation page adds a charge for its size until the list restarts, which stops endless paging.
+ * A finished page is no longer charged, but is parsed at once on the connection's event loop, so
+ * there is only one such page.
  *
  * <p>A list page may take a quarter of the budget. After a larger one, the page size of that
  * collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.
@@ -31,7 +33,11 @@ final class ResponseBudget implements Interceptor {
 
     private static final long MAX_PARSE_SECONDS = 30;
 
-    private static final int COST_PER_PAGE_BYTES = 32 * 1024;
+    /** The charge for each object that a continuation page may hold: 32 KiB for 500. */
+    private static final int PAGING_BYTES_PER_OBJECT = 64;
+
+    private static final int MIN_PAGING_BYTES = 1024;
+    private static final int USUAL_PAGE_SIZE = 500;
     private static final int PAGE_FRACTION = 4;
     private static final Pattern PAGE_SIZE = Pattern.compile("(?<=[?&]limit=)\\d{1,9}");
 
@@ -68,10 +74,16 @@ final class ResponseBudget implements Interceptor {
         String query = "&" + request.uri().getRawQuery();
         String path = request.uri().getPath();
         if (query.contains("&continue=")) {
-            pagingBytesByPath
-                    .computeIfAbsent(path, _ -> new AtomicLong())
-                    .addAndGet(COST_PER_PAGE_BYTES);
-            usedBytes.addAndGet(COST_PER_PAGE_BYTES);
+            int size = pageSize(request.uri());
+            long bytes =
+                    Math.max(
+                            MIN_PAGING_BYTES,
+                            (long) PAGING_BYTES_PER_OBJECT
+                                    * (size == 0
+                                            ? USUAL_PAGE_SIZE
+                                            : Math.min(size, USUAL_PAGE_SIZE)));
+            pagingBytesByPath.computeIfAbsent(path, _ -> new AtomicLong()).addAndGet(bytes);
+            usedBytes.addAndGet(bytes);
         } else {
             releasePages(path);
         }

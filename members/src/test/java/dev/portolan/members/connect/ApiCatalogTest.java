@@ -23,6 +23,16 @@ class ApiCatalogTest {
     }
 
     @Test
+    void dropsResourcesWithImpossibleNames() {
+        String list = "{'groupVersion':'%s','resources':[{'name':'as','kind':'A'}]}";
+        List<ApiCatalog.Resource> resources = new ArrayList<>();
+        for (String version : List.of("g".repeat(254) + "/v1", "g/" + "v".repeat(64), "g/v1")) {
+            resources.addAll(ApiCatalog.read(json(list.formatted(version))));
+        }
+        assertThat(new ApiCatalog(resources, Set.of()).kinds()).containsExactly("g/v1/A");
+    }
+
+    @Test
     void buildsKubernetesUrlPaths() {
         assertThat(catalog.find(ResourceType.SERVICES).orElseThrow().path("shop", "web"))
                 .isEqualTo("api/v1/namespaces/shop/services/web");

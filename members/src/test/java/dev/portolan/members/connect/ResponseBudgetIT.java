@@ -129,6 +129,14 @@ class ResponseBudgetIT {
     }
 
     @Test
+    void manySmallPagesCostNoMoreThanFewLargeOnes() {
+        for (int page = 0; page < 100; page++) {
+            assertThat(member.api().get("fat?continue=more&limit=2").code()).isEqualTo(200);
+        }
+        member.api().get("fat?limit=2");
+    }
+
+    @Test
     void pagesOfLargeObjectsShrinkUntilTheListSucceeds() {
         assertThatThrownBy(() -> member.api().get("fat?limit=500")).hasMessageContaining(EXCEEDED);
         assertThatThrownBy(() -> member.api().get("fat?limit=500")).hasMessageContaining(EXCEEDED);

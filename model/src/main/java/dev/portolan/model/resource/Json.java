@@ -36,6 +36,8 @@ public final class Json {
                             // short-lived for thread-local buffers.
                             JsonFactory.builder()
                                     .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
+                                    // Estimates of a tree's size assume UTF-8 (RFC 8259).
+                                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
                                     .build())
                     .withConfigOverride(String.class, Json::readAbsentAsEmpty)
                     .withConfigOverride(List.class, Json::readAbsentAsEmpty)

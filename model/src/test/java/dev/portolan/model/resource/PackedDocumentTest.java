@@ -221,9 +221,16 @@ class PackedDocumentTest {
         return text.toString();
     }
 
-@Test void bothFormsCountTheMapOfEveryNestedObject() {
-Document nested = Document.parse("{\"\":".repeat(90) + "[]" + "}".repeat(90));
+    @Test
+    void bothFormsCountTheMapOfEveryNestedObject() {
+        Document nested = Document.parse("{\"\":".repeat(90) + "[]" + "}".repeat(90));
 
-assertThat(nested.pack().treeBytes()).isEqualTo(nested.treeBytes()).isGreaterThan(90 * 200);
-}
+        assertThat(nested.pack().treeBytes()).isEqualTo(nested.treeBytes()).isGreaterThan(90 * 200);
+    }
+
+    @Test
+    void onlyUtf8IsParsed() {
+        byte[] wide = "{\"a\":1}".getBytes(StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> Json.readObject(wide)).isInstanceOf(DocumentException.class);
+    }
 }

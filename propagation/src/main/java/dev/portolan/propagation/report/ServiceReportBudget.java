@@ -26,25 +26,25 @@ final class ServiceReportBudget {
 
     private static final int NAMESPACES_PER_MEMBER = 4;
 
+    /** An export also costs a ServiceImport, DNS records and entries in the indexes. */
+    private static final int MIN_BYTES_PER_EXPORT = 8 * 1024;
+
     private final long maxBytes;
-    private final Map<ResourceKey, Charge> charges = new HashMap<>();
+    private final Map<ResourceKey, Map<Object, Long>> charges = new HashMap<>();
 
     /** By namespace, and by member. */
     private final Map<Object, Long> totals = new HashMap<>();
 
-    /**
-     * @param accounts the keys of the totals that the report counts in
-     */
-    private record Charge(long bytes, List<Object> accounts) {
-        static final Charge NONE = new Charge(0, List.of());
-
-        static Charge of(ResourceKey key, MemberService report) {
-            return new Charge(
-                    estimateBytes(report),
-                    report.spec().placed()
-                            ? List.of(key.namespace())
-                            : List.of(key.namespace(), report.spec().cluster()));
-        }
+    /** Returns the bytes that a report adds to each total that it counts in. */
+    private static Map<Object, Long> chargesOf(ResourceKey key, MemberService report) {
+        long bytes = estimateBytes(report);
+        return report.spec().placed()
+                ? Map.of(key.namespace(), bytes)
+                : Map.of(
+                        key.namespace(),
+                        bytes,
+                        report.spec().cluster(),
+                        Math.max(bytes, MIN_BYTES_PER_EXPORT));
     }
 
     ServiceReportBudget(long maxBytesPerNamespace) {
@@ -53,33 +53,31 @@ final class ServiceReportBudget {
 
     /** Counts a report as it is stored, in place of its earlier version. */
     synchronized void count(ResourceKey key, Optional<MemberService> report) {
-        Charge before = charges.getOrDefault(key, Charge.NONE);
-        Charge after = report.map(found -> Charge.of(key, found)).orElse(Charge.NONE);
-        add(before.accounts(), -before.bytes());
-        add(after.accounts(), after.bytes());
-        charges.compute(key, (_, _) -> report.isEmpty() ? null : after);
+        Map<Object, Long> after = report.map(found -> chargesOf(key, found)).orElse(Map.of());
+        charges.getOrDefault(key, Map.of()).forEach((account, bytes) -> add(account, -bytes));
+        after.forEach(this::add);
+        charges.compute(key, (_, _) -> after.isEmpty() ? null : after);
     }
 
-    private void add(List<Object> accounts, long bytes) {
-        accounts.forEach(account ->
-                totals.merge(
-                        account, bytes, (total, more) -> total + more == 0 ? null : total + more));
+    private void add(Object account, long bytes) {
+        totals.merge(account, bytes, (total, more) -> total + more == 0 ? null : total + more);
     }
 
     /**
      * Counts a change, unless it grows a total beyond its limit. Returns whether it may be written.
      */
     synchronized boolean tryReplace(ResourceKey key, MemberService report) {
-        Charge next = Charge.of(key, report);
-        long growthBytes = next.bytes() - charges.getOrDefault(key, Charge.NONE).bytes();
-        if (growthBytes > 0
-                && next.accounts().stream()
-                        .anyMatch(account ->
-                                totals.getOrDefault(account, 0L) + growthBytes
-                                        > (account instanceof Namespace
-                                                ? limitFor(report)
-                                                : NAMESPACES_PER_MEMBER * maxBytes))) {
-            return false;
+        Map<Object, Long> before = charges.getOrDefault(key, Map.of());
+        for (Map.Entry<Object, Long> charge : chargesOf(key, report).entrySet()) {
+            Object account = charge.getKey();
+            long growthBytes = charge.getValue() - before.getOrDefault(account, 0L);
+            long limit =
+                    account instanceof Namespace
+                            ? limitFor(report)
+                            : NAMESPACES_PER_MEMBER * maxBytes;
+            if (growthBytes > 0 && totals.getOrDefault(account, 0L) + growthBytes > limit) {
+                return false;
+            }
         }
         count(key, Optional.of(report));
         return true;
@@ -98,7 +96,14 @@ final class ServiceReportBudget {
                                 spec.importIps(),
                                 spec.gatewayAddresses(),
                                 spec.loadBalancerHosts(),
-                                List.of(spec.answer()))
+                                spec.allowedCallers().members(),
+                                spec.allowedCallers().namespaces(),
+                                spec.traffic().ipFamilies(),
+                                List.of(
+                                        spec.service(),
+                                        spec.answer(),
+                                        spec.traffic().internalTrafficPolicy(),
+                                        spec.traffic().trafficDistribution()))
                         .flatMap(List::stream)
                         .mapToLong(text -> BYTES_PER_ENTRY / 8 + text.length())
                         .sum()

@@ -12,6 +12,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServiceEndpoint;
+import dev.portolan.model.service.TrafficSettings;
 import dev.portolan.propagation.observe.MemberView;
 import dev.portolan.propagation.observe.TestMemberViews;
 
@@ -115,6 +116,26 @@ class MemberServiceDiffTest {
                                 MemberService.key(WEB.namespace(), "other", FRA),
                                 service("10.0.0.2")))
                 .isFalse();
+    }
+
+    @Test
+    void tinyExportsAndEveryTextCountAgainstAMember() {
+        var budget = new ServiceReportBudget(1 << 20);
+        MemberService tiny = service("10.0.0.1");
+        var huge = new TrafficSettings(List.of(), "", "x".repeat(2 << 20));
+        assertThat(
+                        budget.tryReplace(
+                                WEB,
+                                new MemberService(WEB.namespace(), tiny.spec().withTraffic(huge))))
+                .isFalse();
+        assertThat(
+                        IntStream.range(0, 10_000)
+                                .filter(i ->
+                                        budget.tryReplace(
+                                                MemberService.key(
+                                                        Namespace.of("n" + i), "web", FRA),
+                                                tiny)))
+                .hasSize(512);
     }
 
     @Test
