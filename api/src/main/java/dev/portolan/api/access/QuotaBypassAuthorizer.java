@@ -1,5 +1,6 @@
 package dev.portolan.api.access;
 
+import dev.portolan.api.garbage.OwnerState;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
@@ -66,6 +67,11 @@ record QuotaBypassAuthorizer(
         }
         if (ObjectFields.finalizers(object).contains(OrphanFinalizer.NAME)) {
             controls.add("the finalizer " + OrphanFinalizer.NAME);
+        }
+        if (OrphanFinalizer.appliesTo(type)
+                && ObjectFields.finalizers(object).contains(OwnerState.ORPHAN_FINALIZER)) {
+            // It becomes the policy of a deletion by anyone, such as the garbage collector.
+            controls.add("the finalizer " + OwnerState.ORPHAN_FINALIZER);
         }
         if (type.equals(ResourceType.REPLICATION_CONTROLLERS)) {
             controls.add("a ReplicationController, whose selector can change,");

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Requires the verb {@code restore} for a RecoveryOperation that reads data which may be another
- * team's: that of another namespace or location, or of an earlier namespace of the same name.
+ * Requires the verb {@code restore} for an object that reads data which may be another team's: that
+ * of another namespace or location, or of an earlier namespace of the same name.
  */
 record RestoreAuthorizer(RbacAuthorizer rbac, AdmissionCheck.ObjectLister objects) {
     /**
@@ -53,10 +53,7 @@ record RestoreAuthorizer(RbacAuthorizer rbac, AdmissionCheck.ObjectLister object
                     write.key(),
                     "the operation reads the data of another namespace or location");
         }
-        Instant created =
-                objects.find(ResourceType.NAMESPACES, Namespace.NONE, namespace.name())
-                        .flatMap(Document::createdAt)
-                        .orElse(null);
+        Instant created = createdAt(namespace).orElse(null);
         RestorePoint.Choice choice =
                 ObjectFields.tryRead(
                                 operation,
@@ -80,6 +77,25 @@ record RestoreAuthorizer(RbacAuthorizer rbac, AdmissionCheck.ObjectLister object
                 ? operation
                 : operation.edit(root ->
                         root.withObject("/spec/restore").put("notBefore", created.toString()));
+    }
+
+    /** Checks a ProtectedApplication that takes over the volumes of an existing Lease. */
+    void checkInheritance(ObjectWrite write, Document lease) {
+        if (createdAt(write.key().namespace())
+                .filter(created -> lease.createdAt().filter(created::isAfter).isPresent())
+                .isPresent()) {
+            rbac.require(
+                    write.caller(),
+                    AccessRequest.Resource.of(VolumeBackup.RESTORE_VERB, write.key()),
+                    write.key(),
+                    "the volumes of this name are older than this namespace, so they may be another"
+                            + " team's");
+        }
+    }
+
+    private Optional<Instant> createdAt(Namespace namespace) {
+        return objects.find(ResourceType.NAMESPACES, Namespace.NONE, namespace.name())
+                .flatMap(Document::createdAt);
     }
 
     /** Returns the time of the newest known point that the choice accepts. */

@@ -55,13 +55,17 @@ public final class WriteAuthorizer {
                     ResourceType.IMAGE_POLICIES,
                     List.of("repositories", "caBundle"));
 
+    private static final ResourceKey VOLUME_AUTHORITY =
+            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "volume-authority");
+
+    /** The namespaced types that give a tenant permissions until they are gone. */
+    private static final Set<ResourceType> LENDING_TYPES =
+            Set.of(ResourceType.ROLES, ResourceType.ROLE_BINDINGS, ResourceType.PLACEMENT_POLICIES);
+
     /**
      * Types that Portolan's controllers trust as their own state. Namespace roles never grant write
      * access to them.
      */
-    private static final ResourceKey VOLUME_AUTHORITY =
-            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "volume-authority");
-
     private static final Set<ResourceType> SYSTEM_OWNED_TYPES =
             Set.of(
                     ResourceType.PLACEMENTS,
@@ -271,9 +275,19 @@ public final class WriteAuthorizer {
             write.oldObject()
                     .ifPresent(old -> leases.removeAll(leaseNames(ProtectedApplication.read(old))));
         }
-        objectLister.list(ResourceType.LEASES, Namespace.SYSTEM).stream()
-                .filter(lease -> leases.contains(lease.name()))
-                .forEach(lease -> clusters.add(lease.text("spec", "holderIdentity")));
+        String ownGroups = write.key().namespace() + "/" + write.key().name() + "/";
+        for (Document lease : objectLister.list(ResourceType.LEASES, Namespace.SYSTEM)) {
+            if (leases.contains(lease.name())
+                    || (write.oldObject().isEmpty()
+                            && lease.text(
+                                            "metadata",
+                                            "annotations",
+                                            VolumeGroup.LEASE_GROUP_ANNOTATION)
+                                    .startsWith(ownGroups))) {
+                clusters.add(lease.text("spec", "holderIdentity"));
+                new RestoreAuthorizer(rbacAuthorizer, objectLister).checkInheritance(write, lease);
+            }
+        }
         for (String cluster : clusters) {
             require(
                     write,
@@ -471,8 +485,8 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * Requires a right on each cluster-scoped owner whose foreground deletion the object can newly
-     * block. Other owners are in the caller's own namespace.
+     * Requires a right on each owner whose foreground deletion the object can newly block, if that
+     * owner is cluster-scoped or lends permissions. Other owners are the tenant's own.
      */
     private void checkBlockedOwners(ObjectWrite write) {
         for (OwnerReference owner : write.added(OwnerReference::allOf)) {
@@ -480,16 +494,19 @@ public final class WriteAuthorizer {
                 continue;
             }
             ResourceType type = policyAuthorizer.typeOf(owner.apiVersion(), owner.kind());
-            if (isClusterScoped(type)
-                    && !rbacAuthorizer.allows(
-                            write.caller(),
-                            AccessRequest.Resource.of(
-                                    "update", ResourceKey.of(type, owner.name())))) {
+            boolean lendsPermissions = LENDING_TYPES.contains(type);
+            if (lendsPermissions
+                    || (isClusterScoped(type)
+                            && !rbacAuthorizer.allows(
+                                    write.caller(),
+                                    AccessRequest.Resource.of(
+                                            "update", ResourceKey.of(type, owner.name()))))) {
                 require(
                         write,
                         "update",
-                        ResourceKey.of(
+                        new ResourceKey(
                                 new ResourceType(type.group(), type.plural() + "/finalizers"),
+                                lendsPermissions ? write.key().namespace() : Namespace.NONE,
                                 owner.name()),
                         "blockOwnerDeletion can hold up the deletion of " + owner);
             }

@@ -107,6 +107,7 @@ final class QuotaBypassTest {
                 "PATCH",
                 jobs + "/j",
                 "{'metadata':{'finalizers':['portolan.dev/orphan-pods']}}");
+        api.expect(403, "edda", "PATCH", jobs + "/j", "{'metadata':{'finalizers':['orphan']}}");
         assertThat(
                         ObjectFields.finalizers(
                                 api.expect(200, "root", "DELETE", jobs + "/j", orphan).json()))

@@ -371,6 +371,31 @@ final class RecoveryWritesTest {
     }
 
     @Test
+    void theVolumesOfAnEarlierNamespaceNeedTheVerbRestore() {
+        api.expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        api.store(
+                ResourceType.LEASES,
+                Namespace.SYSTEM,
+"""
+{'metadata':{'name':'volume-default.db-pod-0','creationTimestamp':'2001-01-01T00:00:00Z',
+ 'annotations':{'portolan.dev/group':'default/db/pod-0'}},'spec':{'holderIdentity':'fra'}}
+""");
+        String applications = PORTOLAN_API + "protectedapplications";
+
+        assertThat(
+                        api.expect(
+                                        403,
+                                        "edda",
+                                        "POST",
+                                        applications,
+                                        TenantManifests.application("db"))
+                                .text("message"))
+                .contains("restore", "older than this namespace");
+        api.expect(201, "edda", "POST", applications, TenantManifests.application("d"));
+        api.expect(201, "root", "POST", applications, TenantManifests.application("db"));
+    }
+
+    @Test
     void nobodyWritesTheLeaseOfAVolume() {
         api.expect(
                 201,

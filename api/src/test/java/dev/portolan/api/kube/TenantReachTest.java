@@ -52,10 +52,12 @@ final class TenantReachTest {
     @CsvSource({
         "v1, Namespace, true, 403",
         "example.org/v1, Fleet, true, 403",
+        "rbac.authorization.k8s.io/v1, RoleBinding, true, 403",
+        "portolan.dev/v1alpha1, PlacementPolicy, true, 403",
         "v1, Namespace, false, 201",
         "apps/v1, Deployment, true, 201"
     })
-    void blockingAClusterScopedOwnerNeedsARightOnIt(
+    void blockingAnOwnerThatIsNotTheTenantsNeedsARightOnIt(
             String apiVersion, String kind, boolean blocks, int code) {
         api.expect(
                 201,

@@ -33,6 +33,9 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
     /** The kind as {@code MemberCluster.status.apis} lists it. */
     public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
 
+    /** The annotation of a volume's Lease that holds its {@link GroupName}. */
+    public static final String LEASE_GROUP_ANNOTATION = "portolan.dev/group";
+
     private static final String LEASE_PREFIX = "volume-";
     private static final Pattern CLAIM_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -128,14 +129,15 @@ final class ReplicationEffectRunner {
     /** Returns false if the Lease changed since it was read. */
     private boolean updateLease(ReplicationEffect.UpdateLease update) {
         VolumeLease lease = update.lease();
+        Instant now = ports.clock().instant();
         Document content =
                 ports.get(lease.key())
                         .map(current -> lease.mergeInto(current.content()))
-                        .orElseGet(lease::toDocument);
+                        .orElseGet(() -> lease.toDocument(now));
         Write write =
                 update.expected()
                         .map(revision -> Write.update(lease.key(), content, revision))
-                        .orElseGet(() -> Write.create(lease.key(), lease.toDocument()));
+                        .orElseGet(() -> Write.create(lease.key(), lease.toDocument(now)));
         boolean written = ports.store().write(write) instanceof WriteOutcome.Written;
         LOG.info(
                 "event={} group={} epoch={} holder={} terms=\"{}\"",

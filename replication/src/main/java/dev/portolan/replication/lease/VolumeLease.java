@@ -1,11 +1,11 @@
 package dev.portolan.replication.lease;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List<Entry> entries) {
     private static final String EPOCH_ANNOTATION = "portolan.dev/epoch";
-    private static final String GROUP_ANNOTATION = "portolan.dev/group";
+
     private static final String TERMS_ANNOTATION = "portolan.dev/terms";
 
     public VolumeLease {
@@ -114,7 +114,8 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
         Map<String, String> annotations = document.annotations();
         try {
             return new VolumeLease(
-                    GroupName.parse(annotations.getOrDefault(GROUP_ANNOTATION, "")),
+                    GroupName.parse(
+                            annotations.getOrDefault(VolumeGroup.LEASE_GROUP_ANNOTATION, "")),
                     new Epoch(Long.parseLong(annotations.getOrDefault(EPOCH_ANNOTATION, ""))),
                     new ClusterName(document.text("spec", "holderIdentity")),
                     Document.parse(annotations.getOrDefault(TERMS_ANNOTATION, "{}"))
@@ -128,9 +129,8 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
     }
 
     /** Returns a new Lease object. */
-    public Document toDocument() {
-        return mergeInto(
-                Document.wrap(ObjectSkeleton.of("coordination.k8s.io/v1", "Lease", key())));
+    public Document toDocument(Instant now) {
+        return mergeInto(SystemObjects.create("coordination.k8s.io/v1", "Lease", key(), now));
     }
 
     /** Returns {@code current} with this record's values. Other fields are preserved. */
@@ -139,7 +139,7 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List
             root.withObject("/metadata")
                     .withObject("/annotations")
                     .put(EPOCH_ANNOTATION, epoch.toString())
-                    .put(GROUP_ANNOTATION, group.toString())
+                    .put(VolumeGroup.LEASE_GROUP_ANNOTATION, group.toString())
                     .put(TERMS_ANNOTATION, Json.tree(new EncodedEntries(entries)).toString());
             root.withObject("/spec")
                     .put("holderIdentity", holder.value())

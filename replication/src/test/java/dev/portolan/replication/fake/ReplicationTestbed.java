@@ -622,7 +622,7 @@ public final class ReplicationTestbed implements AutoCloseable {
 
     /** Stores a Lease under the name of the application's first one. */
     public void putLease(VolumeLease lease) {
-        store.put(VolumeGroup.leaseKey(GROUP), lease.toDocument());
+        store.put(VolumeGroup.leaseKey(GROUP), lease.toDocument(Instant.EPOCH));
     }
 
     public VolumeLease lease() {

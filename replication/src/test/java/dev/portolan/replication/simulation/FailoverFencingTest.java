@@ -28,6 +28,7 @@ import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,7 +237,7 @@ class FailoverFencingTest {
 
     @Test
     void leaseSurvivesItsEncoding() {
-        assertThat(VolumeLease.read(lease.toDocument())).isEqualTo(lease);
+        assertThat(VolumeLease.read(lease.toDocument(Instant.EPOCH))).isEqualTo(lease);
     }
 
     private void assertUnverified(String problem) {

@@ -11,6 +11,7 @@ import dev.portolan.model.fixture.VolumeGroupFixture;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -172,7 +174,18 @@ class ProtectionStatusBuilderTest {
         return ProtectionStatusBuilder.build(context, before, List.of(sealed));
     }
 
+    @Test
+    void aMemberListsAtMost32Divergences() {
+        var kept = Collections.nCopies(1_000, new Divergence(CONFIRMED.epoch(), 1, "/kept"));
+        var group = groupOn("data", VolumeGroupStatus.EMPTY.withDivergences(kept));
+        assertThat(afterSeal(CONFIRMED, group).divergences()).hasSize(32);
+    }
+
     private static ApplicationView.GroupView groupOn(String group, VolumeGroupHost host) {
+        return groupOn(group, VolumeGroupStatus.EMPTY.withHost(host));
+    }
+
+    private static ApplicationView.GroupView groupOn(String group, VolumeGroupStatus status) {
         var name = new GroupName(new Namespace("shop"), "orders", group);
         ClusterName primary = CONFIRMED.primary().orElseThrow();
         var reported =
@@ -181,7 +194,7 @@ class ProtectionStatusBuilderTest {
                         VolumeGroup.objectName(name),
                         VolumeGroupFixture.spec(
                                 name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
-                        VolumeGroupStatus.EMPTY.withHost(host));
+                        status);
         return new ApplicationView.GroupView(
                 name,
                 List.of(),
