@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SystemObjects;
 
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,6 +52,8 @@ public record FederationKey(Optional<SecretData> secret) {
 
     /** A state without a key knows nothing of the members, and can only believe them. */
     public boolean verifies(ClusterName member, List<?> statement, String signature) {
-        return secret.isEmpty() || sign(member, statement).equals(signature);
+        return secret.isEmpty()
+                || MessageDigest.isEqual(
+                        sign(member, statement).getBytes(UTF_8), signature.getBytes(UTF_8));
     }
 }

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * The Lease in which a leader announces itself to a member. The log records each announcement
  * first, so one that the log lacks proves that the state is stale. Pure.
  *
- * <p>An announcement is signed, so no member can pause the federation or forge a term.
+ * <p>An announcement is signed, so no member can pause the federation, forge a term, or make its
+ * own lease the newest.
  */
 record LeaderLease(Document object) {
     /** The number of leaders that the log remembers. */
@@ -63,11 +64,14 @@ record LeaderLease(Document object) {
     }
 
     Document renewal(ClusterName member, FederationKey key, Instant now) {
-        return object.edit(root -> {
-            root.withObject("/metadata").retain("name", "namespace", "annotations");
-            root.withObject("/metadata/annotations").put(SIGNATURE, key.sign(member, statement()));
-            root.withObject("/spec").put("renewTime", MICRO_TIME.format(now));
-        });
+        Document renewed =
+                object.edit(root -> {
+                    root.withObject("/metadata").retain("name", "namespace", "annotations");
+                    root.withObject("/spec").put("renewTime", MICRO_TIME.format(now));
+                });
+        String signature = key.sign(member, new LeaderLease(renewed).statement());
+        return renewed.edit(
+                root -> root.withObject("/metadata/annotations").put(SIGNATURE, signature));
     }
 
     /** Returns the members that the leader had. */
@@ -96,7 +100,7 @@ record LeaderLease(Document object) {
         try {
             return Instant.parse(object.text("spec", "renewTime"));
         } catch (DateTimeParseException _) {
-            return Instant.EPOCH; // The time is not signed, and an invalid one proves no renewal.
+            return Instant.EPOCH; // An invalid time proves no renewal.
         }
     }
 
@@ -116,7 +120,12 @@ record LeaderLease(Document object) {
     private List<?> statement() {
         Leader leader = leader();
         return List.of(
-                leader.id(), leader.term(), leader.revision(), duration(), annotation(MEMBERS));
+                leader.id(),
+                leader.term(),
+                leader.revision(),
+                duration(),
+                annotation(MEMBERS),
+                renewed());
     }
 
     private String annotation(String name) {
