@@ -102,13 +102,13 @@ public final class RbacAuthorizer {
         Stream<Grant> grants =
                 isForSystemSecrets(accessRequest)
                                 && findGrant(caller, PlacePermission.IN_SYSTEM_NAMESPACES).isEmpty()
-                        ? ruleResolver.localGrants(caller, Namespace.SYSTEM)
+                        ? ruleResolver.localGrants(caller, accessRequest.namespace())
                         : grants(caller, accessRequest.namespace());
         return grants.filter(grant -> grant.rule().allows(accessRequest)).findFirst();
     }
 
     private static boolean isForSystemSecrets(AccessRequest request) {
-        return request.namespace().equals(Namespace.SYSTEM)
+        return Namespace.WITH_CREDENTIALS.contains(request.namespace())
                 && request instanceof AccessRequest.Resource target
                 && target.group().isEmpty()
                 && target.resource().equals(ResourceType.SECRETS.plural());

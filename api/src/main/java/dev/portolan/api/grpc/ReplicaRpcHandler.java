@@ -83,8 +83,10 @@ final class ReplicaRpcHandler {
             rbacAuthorizer.require(
                     identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
             if (type.equals(ResourceType.SECRETS)) {
-                rbacAuthorizer.require(
-                        identity, AccessRequest.Resource.of("watch", type, Namespace.SYSTEM));
+                for (Namespace namespace : Namespace.WITH_CREDENTIALS) {
+                    rbacAuthorizer.require(
+                            identity, AccessRequest.Resource.of("watch", type, namespace));
+                }
             }
         }
     }

@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The router of the Kubernetes API: it applies impersonation and passes each request to the handler
@@ -232,23 +233,26 @@ public final class KubernetesApi {
     }
 
     /**
-     * Leaves {@code portolan-system} out of a read of all Secrets, unless the caller may read them
-     * there.
+     * Leaves the members' credentials out of a read of all Secrets, unless the caller may read
+     * them.
      */
     private ResourceRequest withoutSystemSecrets(ResourceRequest read, String verb) {
-        if (!read.kind().type().equals(ResourceType.SECRETS)
-                || !read.namespace().isNone()
-                || rbacAuthorizer.allows(
-                        read.caller(),
-                        AccessRequest.Resource.of(verb, ResourceType.SECRETS, Namespace.SYSTEM))) {
+        if (!read.kind().type().equals(ResourceType.SECRETS) || !read.namespace().isNone()) {
             return read;
         }
-        return new ResourceRequest(
-                read.kind(),
-                Namespace.NONE,
-                "",
-                "",
-                withFieldTerm(read.request(), "metadata.namespace!=" + Namespace.SYSTEM));
+        String hidden =
+                Namespace.WITH_CREDENTIALS.stream()
+                        .filter(namespace ->
+                                !rbacAuthorizer.allows(
+                                        read.caller(),
+                                        AccessRequest.Resource.of(
+                                                verb, ResourceType.SECRETS, namespace)))
+                        .map(namespace -> "metadata.namespace!=" + namespace)
+                        .collect(Collectors.joining(","));
+        return hidden.isEmpty()
+                ? read
+                : new ResourceRequest(
+                        read.kind(), Namespace.NONE, "", "", withFieldTerm(read.request(), hidden));
     }
 
     /** Turns a watch of one object into a watch of its collection with a field selector. */

@@ -20,7 +20,7 @@ public final class KubeFedNames {
             new ResourceType(TYPES_GROUP, "federatednamespaces");
 
     /** The namespace of KubeFed's control plane. */
-    public static final Namespace SYSTEM_NAMESPACE = new Namespace("kube-federation-system");
+    public static final Namespace SYSTEM_NAMESPACE = Namespace.KUBEFED;
 
     /** Keeps the copies in the members after a deletion if set to {@code "true"}. */
     public static final String ORPHAN_ANNOTATION = "kubefed.io/orphan";

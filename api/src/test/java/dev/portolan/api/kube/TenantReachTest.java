@@ -48,6 +48,17 @@ final class TenantReachTest {
         assertThat(allSecrets("")).containsExactly("own", "alpha");
     }
 
+    @Test
+    void aClusterWideEditorReadsNoCredentialsOfKubeFed() {
+        String secrets = NAMESPACES + "/kube-federation-system/secrets";
+        create(NAMESPACES, "kube-federation-system");
+        create(secrets, "alpha");
+        bind("edit", "clusterrolebindings");
+
+        api.expect(403, "edda", "GET", secrets + "/alpha", "");
+        assertThat(allSecrets("")).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "v1, Namespace, true, 403",

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /** The name of a Kubernetes namespace, or {@link #NONE} for cluster-scoped objects. */
 public record Namespace(@JsonValue String name) implements Comparable<Namespace> {
     /** The namespace of cluster-scoped objects. */
@@ -12,6 +14,12 @@ public record Namespace(@JsonValue String name) implements Comparable<Namespace>
 
     /** Portolan's own namespace, which is never propagated to member clusters. */
     public static final Namespace SYSTEM = new Namespace("portolan-system");
+
+    /** The namespace of KubeFedClusters and their Secrets. */
+    public static final Namespace KUBEFED = new Namespace("kube-federation-system");
+
+    /** The namespaces whose Secrets are the members' credentials. */
+    public static final List<Namespace> WITH_CREDENTIALS = List.of(SYSTEM, KUBEFED);
 
     @JsonCreator
     public static Namespace of(String name) {

@@ -41,16 +41,12 @@ public final class PlaceableObjects {
     private static final ResourceKey SYSTEM_NAMESPACE_KEY =
             ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
 
-    /** Holds the credentials of members, as {@link Namespace#SYSTEM} does. */
-    private static final Namespace KUBEFED_NAMESPACE = new Namespace("kube-federation-system");
-
     private PlaceableObjects() {}
 
     public static boolean canBePlaced(ResourceKey key) {
         return !EXCLUDED_GROUPS.contains(key.type().group())
                 && !EXCLUDED_TYPES.contains(key.type())
-                && !key.namespace().equals(Namespace.SYSTEM)
-                && !key.namespace().equals(KUBEFED_NAMESPACE)
+                && !Namespace.WITH_CREDENTIALS.contains(key.namespace())
                 && !key.equals(SYSTEM_NAMESPACE_KEY);
     }
 

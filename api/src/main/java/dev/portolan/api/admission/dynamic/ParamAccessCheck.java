@@ -81,15 +81,17 @@ final class ParamAccessCheck {
                         field + " lets the policy read objects");
         // A grant for all namespaces or all types does not imply the members' credentials.
         ResourceType type = new ResourceType(read.group(), read.resource());
-        if ((type.equals(ResourceType.SECRETS) || type.equals(ANY_TYPE))
-                && (read.namespace().isNone() || read.namespace().equals(Namespace.SYSTEM))) {
-            context.authorizer()
-                    .require(
-                            request.caller(),
-                            AccessRequest.Resource.of("get", ResourceType.SECRETS, Namespace.SYSTEM)
-                                    .withName(read.name()),
-                            request.key(),
-                            field + " lets the policy read objects");
+        for (Namespace namespace : Namespace.WITH_CREDENTIALS) {
+            if ((type.equals(ResourceType.SECRETS) || type.equals(ANY_TYPE))
+                    && (read.namespace().isNone() || read.namespace().equals(namespace))) {
+                context.authorizer()
+                        .require(
+                                request.caller(),
+                                AccessRequest.Resource.of("get", ResourceType.SECRETS, namespace)
+                                        .withName(read.name()),
+                                request.key(),
+                                field + " lets the policy read objects");
+            }
         }
     }
 }
