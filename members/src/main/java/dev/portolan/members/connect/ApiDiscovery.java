@@ -9,8 +9,10 @@ import dev.portolan.model.resource.Document;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -42,11 +44,16 @@ record ApiDiscovery(
                     .forEach(group -> unavailable.add(group.at("/metadata/name").asText()));
         } else {
             resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
+            var cachedByVersion =
+                    cached.resources().stream()
+                            .collect(Collectors.groupingBy(ApiCatalog.Resource::apiVersion));
             groupVersions(getDiscoveryDocument("apis", JSON)).stream()
                     .gather(
                             Gatherers.mapConcurrent(
                                     CONCURRENT_GROUPS,
-                                    version -> discoverGroupVersion(version, unavailable)))
+                                    version ->
+                                            discoverGroupVersion(
+                                                    version, cachedByVersion, unavailable)))
                     .forEach(resources::addAll);
         }
         return new ApiCatalog(resources, unavailable);
@@ -57,15 +64,22 @@ record ApiDiscovery(
      * API, such as metrics-server, must not hide the other groups.
      */
     private List<ApiCatalog.Resource> discoverGroupVersion(
-            String version, Set<String> unavailable) {
+            String version,
+            Map<String, List<ApiCatalog.Resource>> cachedByVersion,
+            Set<String> unavailable) {
         try {
             return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
         } catch (MemberException e) {
             getDiscoveryDocument("api", JSON); // throws if the whole server is failing
             unavailable.add(version.replaceFirst("/.*", ""));
-            return cached.resources().stream()
-                    .filter(resource -> resource.apiVersion().equals(version))
-                    .toList();
+            List<ApiCatalog.Resource> kept = cachedByVersion.getOrDefault(version, List.of());
+            allowance.charge(
+                    kept.stream()
+                            .mapToLong(resource ->
+                                    MemoryAllowance.entryBytes(
+                                            resource.apiVersion() + resource.kind()))
+                            .sum());
+            return kept;
         }
     }
 
@@ -73,16 +87,14 @@ record ApiDiscovery(
      * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred
      * version first.
      */
-    private static List<String> groupVersions(Document list) {
-        List<String> versions = new ArrayList<>();
+    private static Set<String> groupVersions(Document list) {
+        Set<String> versions = new LinkedHashSet<>();
         for (JsonNode group : list.items("groups")) {
-            Set<String> versionsOfGroup = new LinkedHashSet<>();
-            versionsOfGroup.add(group.path("preferredVersion").path("groupVersion").asText());
+            versions.add(group.path("preferredVersion").path("groupVersion").asText());
             group.path("versions")
-                    .forEach(version -> versionsOfGroup.add(version.path("groupVersion").asText()));
-            versionsOfGroup.remove("");
-            versions.addAll(versionsOfGroup);
+                    .forEach(version -> versions.add(version.path("groupVersion").asText()));
         }
+        versions.remove("");
         return versions;
     }
 

@@ -7,8 +7,10 @@ import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The part of a {@link MemberInventory} that comes from the nodes. Immutable.
@@ -28,6 +30,12 @@ public record NodeSummary(
     static final int MAX_RELEASES = 64;
     private static final int MAX_NODES = 100_000;
 
+    /** The scheduler has a column for each name, for the nodes of all members. */
+    private static final int MAX_RESOURCE_NAMES = 256;
+
+    /** The length of a qualified name in Kubernetes: a domain, a slash and 63 characters. */
+    private static final int MAX_NAME_LENGTH = 317;
+
     public static final NodeSummary EMPTY = invalid("");
 
     public NodeSummary {
@@ -36,6 +44,19 @@ public record NodeSummary(
         // An all-zero vector is omitted from the JSON, so it arrives as null.
         allocatable = allocatable == null ? ResourceVector.ZERO : allocatable;
         releases = List.copyOf(releases);
+        Set<String> names = new HashSet<>(allocatable.extended().keySet());
+        shapes.forEach(shape -> names.addAll(shape.allocatable().extended().keySet()));
+        for (MemberInventory.Release release : releases) {
+            names.addAll(release.free().extended().keySet());
+            names.addAll(release.afterwards().extended().keySet());
+        }
+        checkArgument(
+                names.size() <= MAX_RESOURCE_NAMES
+                        && names.stream().allMatch(name -> name.length() <= MAX_NAME_LENGTH),
+                "the nodes have more than %s extended resources, or one with more than %s"
+                        + " characters",
+                MAX_RESOURCE_NAMES,
+                MAX_NAME_LENGTH);
     }
 
     static NodeSummary invalid(String problem) {

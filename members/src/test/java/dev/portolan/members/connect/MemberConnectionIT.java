@@ -1,12 +1,11 @@
 package dev.portolan.members.connect;
-import dev.portolan.members.health.ClusterIdentities;
-import java.time.Instant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
@@ -27,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -139,6 +139,21 @@ class MemberConnectionIT {
             assertThatThrownBy(inspector::findOccupant)
                     .hasMessageContaining("the API group wardle.example.com is unavailable");
         }
+    }
+
+    @Test
+    void aRepeatedGroupVersionCountsOnce() {
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
+        documents.put("/apis/a/v1", resourceList("a/v1", "as", "A"));
+        documents.put(
+                "/apis",
+                "{'kind': 'APIGroupList', 'groups': %s}"
+                        .formatted(
+                                Collections.nCopies(
+                                        100, "{'versions': [{'groupVersion': 'a/v1'}]}")));
+
+        assertThat(discover().resources()).hasSize(2);
     }
 
     @Test
@@ -324,13 +339,19 @@ class MemberConnectionIT {
                 .formatted(version, plural, kind);
     }
 
-@Test void aHugeIdentityOrTokenIsNotStored() {
-String huge = "x".repeat(100_000);
-documents.put("/api/v1/namespaces/kube-system", "{'metadata': {'uid': '" + huge + "'}}");
-documents.put("/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token", "{'status': {'token': '" + huge + "'}}");
+    @Test
+    void aHugeIdentityOrTokenIsNotStored() {
+        String huge = "x".repeat(100_000);
+        documents.put("/api/v1/namespaces/kube-system", "{'metadata': {'uid': '" + huge + "'}}");
+        documents.put(
+                "/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token",
+                "{'status': {'token': '" + huge + "'}}");
 
-try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
-assertThat(ClusterIdentities.readClusterId(connection).orElseThrow()).hasSize(253);
-assertThatThrownBy(() -> MemberToken.request(connection, Duration.ofDays(1), Instant.EPOCH)).hasMessageContaining("more than 16384 characters");
-}}
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            assertThat(ClusterIdentities.readClusterId(connection).orElseThrow()).hasSize(253);
+            assertThatThrownBy(() ->
+                            MemberToken.request(connection, Duration.ofDays(1), Instant.EPOCH))
+                    .hasMessageContaining("more than 16384 characters");
+        }
+    }
 }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Tests a summary on its way from a member's pods, through its ConfigMaps, to the leader. */
 class SummaryTest {
@@ -187,6 +188,20 @@ class SummaryTest {
         configMaps = PersistentMap.empty();
 
         assertThat(agent.writes()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"257, 1", "1, 400"})
+    void tooManyOrTooLongResourceNamesAreRefused(int count, int length) {
+        assertRefused(
+                true,
+                root ->
+                        IntStream.range(0, count)
+                                .forEach(i ->
+                                        root.withObject("/nodes/allocatable")
+                                                .put("a.io/" + "x".repeat(length) + i, "1")),
+                SummaryStatus.Reason.SummaryInvalid,
+                "extended resources");
     }
 
     @ParameterizedTest(name = "{0} = {1}")

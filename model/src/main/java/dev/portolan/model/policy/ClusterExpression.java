@@ -27,9 +27,9 @@ import java.util.Optional;
  * <p>The variable {@code cluster} has {@code name}, {@code labels}, {@code provider}, {@code
  * region}, {@code zones}, {@code taints} (their keys), {@code version} (of Kubernetes) and {@code
  * allocatable}, in cores, bytes and whole units. An expression that fails for a cluster, for
- * example on a missing label, is false for it. {@link ExpressionCost} estimates the cost
- * beforehand, which the scheduler needs to share its time between tenants. Immutable and
- * thread-safe.
+ * example on a missing label or on too many extended resources, is false for it. {@link
+ * ExpressionCost} estimates the cost beforehand, which the scheduler needs to share its time
+ * between tenants. Immutable and thread-safe.
  *
  * @see <a href="https://github.com/google/cel-spec">cel-spec</a>
  */
@@ -94,7 +94,7 @@ public final class ClusterExpression {
      * Returns true if the expression is true for a cluster.
      *
      * @throws ExpressionCostException if it costs too much; this depends on the text and the
-     *     cluster alone
+     *     cluster's labels and spec alone
      */
     public boolean matches(MemberCluster member) {
         Compiled compiled = compileCached(text);
@@ -109,8 +109,6 @@ public final class ClusterExpression {
                             .evaluate(
                                     Map.of(VARIABLE, clusterVariable(member)),
                                     new CelBudget(CelBudget.EXPRESSION_UNITS)));
-        } catch (CelException.BudgetExceeded e) {
-            throw tooCostly(member);
         } catch (CelException e) {
             return false;
         }
@@ -148,6 +146,7 @@ public final class ClusterExpression {
         }
     }
 
+    /** Leaves out what the member reports, with which it could fail the expressions of everyone. */
     private static ExpressionCost.InputSize inputSize(MemberCluster member) {
         List<Collection<String>> collections =
                 List.of(
@@ -155,12 +154,10 @@ public final class ClusterExpression {
                         member.labels().values(),
                         member.spec().zones(),
                         member.spec().taints().stream().map(Taint::key).toList(),
-                        member.status().allocatable().extended().keySet(),
                         List.of(
                                 member.name().value(),
                                 member.spec().provider(),
-                                member.spec().region(),
-                                member.status().kubernetesVersion()));
+                                member.spec().region()));
         return new ExpressionCost.InputSize(
                 collections.stream().mapToInt(Collection::size).max().orElseThrow(),
                 collections.stream()

@@ -6,13 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.quantity.Millicores;
+import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Tests the evaluation and the cost limits of CEL cluster selectors. */
 final class ClusterExpressionTest {
@@ -71,6 +78,37 @@ final class ClusterExpressionTest {
         assertThat(expression.cost()).isGreaterThan(ClusterExpression.MAX_COST);
         assertThatThrownBy(() -> expression.matches(FRA))
                 .isInstanceOf(ExpressionCostException.class);
+    }
+
+    @Test
+    void whatAMemberReportsFailsNoExpression() {
+        Map<String, Long> names = new HashMap<>();
+        IntStream.range(0, 256).forEach(i -> names.put("x".repeat(300) + i, 1L));
+        MemberCluster member =
+                new MemberCluster(
+                        FRA.name(),
+                        FRA.labels(),
+                        FRA.spec(),
+                        Json.read(
+                                Json.tree(FRA.status())
+                                        .set(
+                                                "allocatable",
+                                                Json.tree(
+                                                        new ResourceVector(
+                                                                Millicores.ZERO,
+                                                                Bytes.ZERO,
+                                                                Bytes.ZERO,
+                                                                0,
+                                                                names))),
+                                MemberCluster.Status.class));
+        String loop = "cluster.allocatable.extended.all(a, ";
+
+        assertThat(
+                        new ClusterExpression(
+                                        "cluster.labels.all(a, cluster.labels.exists(b, a == b))")
+                                .matches(member))
+                .isTrue();
+        assertThat(new ClusterExpression(loop + loop + "a + 'x' != a))").matches(member)).isFalse();
     }
 
     @Test

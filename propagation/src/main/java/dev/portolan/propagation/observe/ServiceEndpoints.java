@@ -53,7 +53,8 @@ record ServiceEndpoints(List<ServiceEndpoint> endpoints, List<ServicePort> ports
                         (first, second) -> first.port() <= second.port() ? first : second);
             }
         }
-        List<ServicePort> commonPorts = List.copyOf(byName.values());
+        List<ServicePort> commonPorts =
+                byName.values().stream().limit(ServiceReports.MAX_PORTS).toList();
         Map<String, ServiceEndpoint> byAddress = new TreeMap<>();
         for (Document slice : slices) {
             List<ServicePort> ports = ports(slice);
