@@ -5,6 +5,7 @@ import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ record MemberRoutingView(
                     Map.of(), ClientNetworks.NONE, NetworkPaths.NONE, SlowStart.NONE, Instant.MAX);
 
     MemberRoutingView {
-        availability = Map.copyOf(availability);
+        availability = ImmutableCopy.of(availability);
     }
 
     /** Returns a member's availability. An unknown member counts as lost. */

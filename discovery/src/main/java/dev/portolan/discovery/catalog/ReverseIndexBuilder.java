@@ -7,10 +7,10 @@ import dev.portolan.discovery.table.RecordTableBuilder;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -52,7 +52,8 @@ final class ReverseIndexBuilder {
                         after.get(after.size() - 1 - commonSuffix))) {
             commonSuffix++;
         }
-        Map<ByteBuffer, Integer> deltas = new HashMap<>();
+        // A hash map cannot order buffers, so addresses with equal hash codes would be quadratic.
+        Map<ByteBuffer, Integer> deltas = new TreeMap<>();
         for (byte[] address : before.subList(commonPrefix, before.size() - commonSuffix)) {
             deltas.merge(ByteBuffer.wrap(address), -1, Integer::sum);
         }

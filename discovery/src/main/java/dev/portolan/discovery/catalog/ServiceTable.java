@@ -7,6 +7,7 @@ import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportedMetadata;
@@ -56,7 +57,7 @@ record ServiceTable(
 
     ServiceTable {
         clusters = List.copyOf(clusters);
-        namespaces = Set.copyOf(namespaces);
+        namespaces = ImmutableCopy.of(namespaces);
     }
 
     /** Returns a service's record key: namespace and name, each preceded by its length. */

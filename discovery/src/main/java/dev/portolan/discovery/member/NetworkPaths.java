@@ -3,6 +3,7 @@ package dev.portolan.discovery.member;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +23,8 @@ public record NetworkPaths(
     public static final NetworkPaths NONE = allReachable(LatencyMatrix.EMPTY);
 
     public NetworkPaths {
-        unreachable = Map.copyOf(unreachable);
-        podNetworks = Map.copyOf(podNetworks);
+        unreachable = ImmutableCopy.of(unreachable);
+        podNetworks = ImmutableCopy.of(podNetworks);
     }
 
     /** Returns paths on which every gateway is reachable. */

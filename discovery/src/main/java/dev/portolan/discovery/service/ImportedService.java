@@ -1,6 +1,7 @@
 package dev.portolan.discovery.service;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ServicePort;
 
@@ -34,7 +35,7 @@ public record ImportedService(
     public ImportedService {
         ports = List.copyOf(ports);
         exporters = List.copyOf(exporters);
-        importIps = Map.copyOf(importIps);
+        importIps = ImmutableCopy.of(importIps);
         conflicts = List.copyOf(conflicts);
     }
 

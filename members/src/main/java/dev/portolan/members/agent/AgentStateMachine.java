@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -57,11 +58,11 @@ final class AgentStateMachine {
             AgentReport lastReport)
             implements AgentStateMachineStateBuilder.With {
         State {
-            peers = Map.copyOf(peers);
-            windows = Map.copyOf(windows);
-            probeDue = Map.copyOf(probeDue);
-            probesInFlight = Set.copyOf(probesInFlight);
-            reachability = Map.copyOf(reachability);
+            peers = ImmutableCopy.of(peers);
+            windows = ImmutableCopy.of(windows);
+            probeDue = ImmutableCopy.of(probeDue);
+            probesInFlight = ImmutableCopy.of(probesInFlight);
+            reachability = ImmutableCopy.of(reachability);
         }
 
         static State initial(Instant now) {

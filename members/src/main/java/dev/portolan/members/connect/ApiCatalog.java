@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceType;
 
 import java.net.URLEncoder;
@@ -31,7 +32,7 @@ public record ApiCatalog(List<Resource> resources, Set<String> unavailableGroups
 
     public ApiCatalog {
         resources = resources.stream().filter(Resource::hasValidLengths).toList();
-        unavailableGroups = Set.copyOf(unavailableGroups);
+        unavailableGroups = ImmutableCopy.of(unavailableGroups);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -37,7 +38,7 @@ public record MemberSnapshot(
         objects.forEach((type, byKey) -> copy.put(type, PersistentMap.copyOf(byKey)));
         objects = Map.copyOf(copy);
         pods = PersistentMap.copyOf(pods);
-        unwatchableTypes = Map.copyOf(unwatchableTypes);
+        unwatchableTypes = ImmutableCopy.of(unwatchableTypes);
     }
 
     /** Creates a snapshot without pods and unwatchable types. */

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.common.collect.Lists;
 
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
@@ -67,7 +68,7 @@ public record PodGroup(
             requireNonNull(spec, "spec");
             state = SHARED.intern(requireNonNull(state, "state"));
             requireNonNull(binding, "binding");
-            orphanLabels = Map.copyOf(orphanLabels);
+            orphanLabels = ImmutableCopy.of(orphanLabels);
             // An all-zero vector is omitted from the JSON, so it arrives as null.
             usage = usage == null ? ResourceVector.ZERO : SHARED.intern(usage);
         }

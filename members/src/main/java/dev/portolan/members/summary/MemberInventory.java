@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.PodAdmission;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
@@ -42,12 +43,12 @@ public record MemberInventory(
             // An all-zero vector is omitted from the JSON, so it arrives as null.
             free = free == null ? ResourceVector.ZERO : free;
             afterwards = afterwards == null ? ResourceVector.ZERO : afterwards;
-            owners = Set.copyOf(owners);
+            owners = ImmutableCopy.of(owners);
         }
     }
 
     public MemberInventory {
-        apis = Set.copyOf(apis);
+        apis = ImmutableCopy.of(apis);
         nodeShapes = List.copyOf(nodeShapes);
         nodePools = List.copyOf(nodePools);
         storage = List.copyOf(storage);

@@ -2,6 +2,7 @@ package dev.portolan.members.summary;
 
 import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.collection.PersistentMap;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -21,6 +22,6 @@ public record MemberSummary(
 
     public MemberSummary {
         groups = PersistentMap.copyOf(groups);
-        truncatedNamespaces = Set.copyOf(truncatedNamespaces);
+        truncatedNamespaces = ImmutableCopy.of(truncatedNamespaces);
     }
 }

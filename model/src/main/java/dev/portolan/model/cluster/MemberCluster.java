@@ -44,7 +44,7 @@ public record MemberCluster(
     public static final String SERVING = "Serving";
 
     public MemberCluster {
-        labels = Map.copyOf(labels);
+        labels = ImmutableCopy.of(labels);
     }
 
     /**
@@ -184,7 +184,7 @@ public record MemberCluster(
 
         public Status {
             conditions = List.copyOf(conditions);
-            apis = Set.copyOf(apis);
+            apis = ImmutableCopy.of(apis);
             nodeShapes = List.copyOf(nodeShapes);
             allocatable = allocatable == null ? ResourceVector.ZERO : allocatable;
             foreign = foreign == null ? ResourceVector.ZERO : foreign;

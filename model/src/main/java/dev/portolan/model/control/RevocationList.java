@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -43,7 +44,7 @@ public record RevocationList(Map<String, Revocation> entries) {
             Pattern.compile("portolan://(?:control/tunnels/relay|[^/]+)/([^/]+)");
 
     public RevocationList {
-        entries = Map.copyOf(entries);
+        entries = ImmutableCopy.of(entries);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.portolan.model.override;
 import dev.portolan.model.cel.ValueType;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ public record MemberVariables(
                             "provider", ValueType.Scalar.STRING));
 
     public MemberVariables {
-        labels = Map.copyOf(labels);
+        labels = ImmutableCopy.of(labels);
     }
 
     public static MemberVariables of(MemberCluster member) {

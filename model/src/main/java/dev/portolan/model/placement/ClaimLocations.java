@@ -1,6 +1,7 @@
 package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +24,9 @@ public record ClaimLocations(
     public static final ClaimLocations NONE = new ClaimLocations(Map.of(), Map.of(), Set.of());
 
     public ClaimLocations {
-        shared = Map.copyOf(shared);
-        replicas = Map.copyOf(replicas);
-        unlisted = Set.copyOf(unlisted);
+        shared = ImmutableCopy.of(shared);
+        replicas = ImmutableCopy.of(replicas);
+        unlisted = ImmutableCopy.of(unlisted);
     }
 
     /** Returns true if the cluster already has the volumes of at least one replica. */

@@ -6,6 +6,7 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.workload.Workload;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -55,11 +56,11 @@ public record PlacementRequest(
         volumes = List.copyOf(volumes);
         quotas = List.copyOf(quotas);
         pluginResponses = List.copyOf(pluginResponses);
-        freedByPreemption = Map.copyOf(freedByPreemption);
-        updatedMembers = Set.copyOf(updatedMembers);
-        takenNodes = Map.copyOf(takenNodes);
-        awaited = Set.copyOf(awaited);
-        uncallable = Set.copyOf(uncallable);
+        freedByPreemption = ImmutableCopy.of(freedByPreemption);
+        updatedMembers = ImmutableCopy.of(updatedMembers);
+        takenNodes = ImmutableCopy.of(takenNodes);
+        awaited = ImmutableCopy.of(awaited);
+        uncallable = ImmutableCopy.of(uncallable);
     }
 
     /**

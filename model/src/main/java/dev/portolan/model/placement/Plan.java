@@ -3,6 +3,7 @@ package dev.portolan.model.placement;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.HardLimit;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.Workload;
@@ -60,7 +61,7 @@ public record Plan(
         implements PlanBuilder.With {
 
     public Plan {
-        ordinals = Map.copyOf(ordinals);
+        ordinals = ImmutableCopy.of(ordinals);
         reason = MessageText.abbreviate(reason);
         clusters = List.copyOf(clusters);
         tightClusters = List.copyOf(tightClusters);

@@ -2,6 +2,7 @@ package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -45,7 +46,7 @@ public interface WhatIf {
     /** Only these namespaces are scheduled, which spares a query the decisions of all others. */
     record OnlyNamespaces(Set<Namespace> namespaces) implements Hypothesis {
         public OnlyNamespaces {
-            namespaces = Set.copyOf(namespaces);
+            namespaces = ImmutableCopy.of(namespaces);
         }
     }
 

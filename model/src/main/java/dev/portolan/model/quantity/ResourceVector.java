@@ -3,6 +3,8 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
+import dev.portolan.model.resource.ImmutableCopy;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,7 @@ public record ResourceVector(
     public ResourceVector {
         Map<String, Long> nonZero = new TreeMap<>(extended);
         nonZero.values().removeIf(amount -> amount == 0);
-        extended = Map.copyOf(nonZero);
+        extended = ImmutableCopy.of(nonZero);
     }
 
     /** Returns the requests of one pod, which include one unit of {@code pods}. */

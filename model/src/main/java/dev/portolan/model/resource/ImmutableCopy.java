@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Immutable copies of collections whose keys a tenant chooses. {@link Map#copyOf} probes linearly,
- * so equal or neighbouring hash codes make it quadratic: 40,000 three-letter keys take seconds.
- * Guava's collections fall back to trees, if the keys are {@link Comparable}. Copying a copy is
- * free.
+ * Immutable copies of collections whose keys a tenant or a member chooses. {@link Map#copyOf}
+ * probes linearly, so equal or neighbouring hash codes make it quadratic: 40,000 three-letter keys
+ * take seconds. Guava's collections fall back to trees, if the keys are {@link Comparable}. Copying
+ * a copy is free.
  */
 public final class ImmutableCopy {
     /** Up to this size the JDK's collections are harmless, and smaller. */

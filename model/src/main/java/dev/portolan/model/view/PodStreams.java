@@ -2,6 +2,7 @@ package dev.portolan.model.view;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
@@ -33,8 +34,8 @@ public interface PodStreams {
             Map<String, List<String>> upgradeHeaders,
             Optional<ProxyCall> proxy) {
         public Request {
-            query = Map.copyOf(query);
-            upgradeHeaders = Map.copyOf(upgradeHeaders);
+            query = ImmutableCopy.of(query);
+            upgradeHeaders = ImmutableCopy.of(upgradeHeaders);
         }
     }
 

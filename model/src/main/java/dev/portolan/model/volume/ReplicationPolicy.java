@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.DurationParser;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
@@ -93,7 +94,7 @@ public record ReplicationPolicy(String name, Spec spec) {
                     autoFailover == null
                             ? new AutoFailover(false, "10m", Optional.empty())
                             : autoFailover;
-            storageClassMap = Map.copyOf(storageClassMap);
+            storageClassMap = ImmutableCopy.of(storageClassMap);
             retention = retention == null ? Retention.DEFAULT : retention;
             snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
             if (bandwidthLimit.filter(limit -> Bytes.parse(limit).value() < 1024).isPresent()) {

@@ -41,7 +41,7 @@ public record PodExclusions(Map<String, String> labels, List<Term> terms, Set<St
     public PodExclusions {
         labels = ImmutableCopy.of(labels);
         terms = List.copyOf(terms);
-        hostPorts = Set.copyOf(hostPorts);
+        hostPorts = ImmutableCopy.of(hostPorts);
     }
 
     static PodExclusions of(JsonNode metadata, JsonNode spec) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Json;
 
 import java.util.HashMap;
@@ -26,7 +27,7 @@ public record UnsetRequests(Map<String, Integer> containers, ResourceVector slac
     private static final List<String> RESOURCES = List.of("cpu", "memory", "ephemeral-storage");
 
     public UnsetRequests {
-        containers = Map.copyOf(containers);
+        containers = ImmutableCopy.of(containers);
     }
 
     static UnsetRequests of(JsonNode spec) {

@@ -70,12 +70,12 @@ public record Workload(
                     ref + ": replicas must not be negative, but are " + replicas);
         }
         labels = ImmutableCopy.of(labels);
-        apis = Set.copyOf(apis);
+        apis = ImmutableCopy.of(apis);
         volumes = List.copyOf(volumes);
         calls = List.copyOf(calls);
         serves = List.copyOf(serves);
         dependencies = List.copyOf(dependencies);
-        overridden = Map.copyOf(overridden);
+        overridden = ImmutableCopy.of(overridden);
     }
 
     /** Returns the pods that the workload asks for in a member. */

@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Revision;
 
 import java.util.Map;
@@ -26,7 +27,7 @@ public record ContentPins(Map<ClusterName, Pin> byMember, Pin others) {
     }
 
     public ContentPins {
-        byMember = Map.copyOf(byMember);
+        byMember = ImmutableCopy.of(byMember);
     }
 
     public static ContentPins everywhere(Pin pin) {

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.policy.FieldPointer;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -63,7 +64,7 @@ public record CopyPlan(
     public record Nothing() implements Action {}
 
     public CopyPlan {
-        holds = Set.copyOf(holds);
+        holds = ImmutableCopy.of(holds);
     }
 
     static CopyPlan of(Action action) {

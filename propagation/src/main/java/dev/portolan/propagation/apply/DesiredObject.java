@@ -10,6 +10,7 @@ import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -78,9 +79,9 @@ public record DesiredObject(
                     ResourceType.REPLICATION_CONTROLLERS);
 
     public DesiredObject {
-        shares = Map.copyOf(shares);
-        ordinals = Map.copyOf(ordinals);
-        substituteClasses = Map.copyOf(substituteClasses);
+        shares = ImmutableCopy.of(shares);
+        ordinals = ImmutableCopy.of(ordinals);
+        substituteClasses = ImmutableCopy.of(substituteClasses);
     }
 
     /** Creates an object whose volumes are not replicated. */

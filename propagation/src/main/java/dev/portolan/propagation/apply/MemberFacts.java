@@ -3,6 +3,7 @@ package dev.portolan.propagation.apply;
 import dev.portolan.members.informer.WatchFailure;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -35,11 +36,11 @@ public record MemberFacts(
             new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
 
     public MemberFacts {
-        syncedTypes = Set.copyOf(syncedTypes);
-        unwatchableTypes = Map.copyOf(unwatchableTypes);
+        syncedTypes = ImmutableCopy.of(syncedTypes);
+        unwatchableTypes = ImmutableCopy.of(unwatchableTypes);
         autoscalers = PersistentMap.copyOf(autoscalers);
         adoptable = PersistentMap.copyOf(adoptable);
-        volumeClaims = Map.copyOf(volumeClaims);
+        volumeClaims = ImmutableCopy.of(volumeClaims);
         usedObjects = PersistentSet.copyOf(usedObjects);
         orphanedWorkloads = PersistentSet.copyOf(orphanedWorkloads);
     }

@@ -1,5 +1,6 @@
 package dev.portolan.propagation.apply;
 
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.Set;
@@ -29,8 +30,8 @@ public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized
     private static final int TREES_PER_COPY = 3;
 
     public NamespaceHolds {
-        unreadable = Set.copyOf(unreadable);
-        oversized = Set.copyOf(oversized);
+        unreadable = ImmutableCopy.of(unreadable);
+        oversized = ImmutableCopy.of(oversized);
     }
 
     /** Returns the memory that an object's copies on all members count against its namespace. */

@@ -7,6 +7,7 @@ import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.policy.DriftRule;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -63,7 +64,7 @@ public record PropagationControls(
     public PropagationControls {
         uses = PersistentMap.copyOf(uses);
         awaitingStart = PersistentSet.copyOf(awaitingStart);
-        suspendedMembers = Set.copyOf(suspendedMembers);
+        suspendedMembers = ImmutableCopy.of(suspendedMembers);
     }
 
     /** Returns true if every policy that has put an object in a member has lost the right to. */

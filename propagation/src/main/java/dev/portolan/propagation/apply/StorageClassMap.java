@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.workload.VolumeRequirement;
 
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.Map;
  */
 public record StorageClassMap(Map<String, String> classes) {
     public StorageClassMap {
-        classes = Map.copyOf(classes);
+        classes = ImmutableCopy.of(classes);
     }
 
     public Document applyTo(Document object) {

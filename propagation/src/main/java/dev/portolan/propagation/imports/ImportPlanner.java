@@ -12,6 +12,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
@@ -104,7 +105,7 @@ public final class ImportPlanner {
             Map<ResourceKey, Document> liveObjects) {
         public Importer {
             namespaces = PersistentSet.copyOf(namespaces);
-            apis = Set.copyOf(apis);
+            apis = ImmutableCopy.of(apis);
             liveObjects = PersistentMap.copyOf(liveObjects);
         }
 

@@ -10,6 +10,7 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.collection.PersistentSet;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -91,7 +92,7 @@ public record MemberView(
         findings = PersistentMap.copyOf(findings);
         retainedNamespaces = PersistentMap.copyOf(retainedNamespaces);
         onCordonedNodes = PersistentSet.copyOf(onCordonedNodes);
-        truncatedNamespaces = Set.copyOf(truncatedNamespaces);
+        truncatedNamespaces = ImmutableCopy.of(truncatedNamespaces);
         pods = PersistentMap.copyOf(pods);
     }
 

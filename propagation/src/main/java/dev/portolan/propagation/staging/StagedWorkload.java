@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.RolloutRule;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -38,7 +39,7 @@ public record StagedWorkload(
         Map<Integer, StoredVersion> versions) {
 
     public StagedWorkload {
-        versions = Map.copyOf(versions);
+        versions = ImmutableCopy.of(versions);
     }
 
     public Optional<Rollout.Status> status() {

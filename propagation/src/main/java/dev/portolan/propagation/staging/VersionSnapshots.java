@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -56,7 +57,7 @@ public record VersionSnapshots(WorkloadVersion version, Map<String, RolloutSnaps
             CacheBuilder.newBuilder().weakKeys().softValues().build();
 
     public VersionSnapshots {
-        snapshots = Map.copyOf(snapshots);
+        snapshots = ImmutableCopy.of(snapshots);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.replication.planner.ReplicationPlanner;
@@ -68,7 +69,7 @@ public record GroupDecision(
                 new WaitTimers(0, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
 
         public WaitTimers {
-            closedSince = Map.copyOf(closedSince);
+            closedSince = ImmutableCopy.of(closedSince);
         }
 
         WaitTimers forEpoch(long newEpoch) {

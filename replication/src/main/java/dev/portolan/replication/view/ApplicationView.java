@@ -9,6 +9,7 @@ import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.BackupRule;
@@ -73,14 +74,14 @@ public record ApplicationView(
         FederationKey signer,
         ControlState control) {
     public ApplicationView {
-        verdicts = Map.copyOf(verdicts);
+        verdicts = ImmutableCopy.of(verdicts);
         members = PersistentMap.copyOf(members);
         groups = List.copyOf(groups);
         operations = List.copyOf(operations);
         cohort = List.copyOf(cohort);
         retained = List.copyOf(retained);
-        renumbered = Set.copyOf(renumbered);
-        copyChecks = Map.copyOf(copyChecks);
+        renumbered = ImmutableCopy.of(renumbered);
+        copyChecks = ImmutableCopy.of(copyChecks);
     }
 
     /**
@@ -104,8 +105,8 @@ public record ApplicationView(
             Optional<Grant> released) {
         public GroupView {
             claims = List.copyOf(claims);
-            reachable = Set.copyOf(reachable);
-            volumeGroups = Map.copyOf(volumeGroups);
+            reachable = ImmutableCopy.of(reachable);
+            volumeGroups = ImmutableCopy.of(volumeGroups);
         }
 
         /** Creates the view from the group's latest grant, which may be a released one. */

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -47,7 +48,7 @@ public record BackupView(
     public record Unusable(BackupProblem problem) implements Location {}
 
     public BackupView {
-        locations = Map.copyOf(locations);
+        locations = ImmutableCopy.of(locations);
         catalog = List.copyOf(catalog);
         operations = List.copyOf(operations);
     }

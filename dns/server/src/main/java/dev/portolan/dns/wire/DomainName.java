@@ -14,7 +14,7 @@ import java.util.Optional;
  * An absolute domain name in wire format (RFC 1035 §3.1). Preserves letter case, but comparisons
  * ignore ASCII case (RFC 4343). Immutable.
  */
-public final class DomainName {
+public final class DomainName implements Comparable<DomainName> {
     public static final DomainName ROOT = new DomainName(new byte[] {0});
 
     /** The maximum wire length of a name, in bytes. */
@@ -287,6 +287,12 @@ public final class DomainName {
         return other instanceof DomainName name
                 && hash == name.hash
                 && Arrays.equals(lower, name.lower);
+    }
+
+    /** Orders by wire format, not canonically, so that hash maps cope with equal hash codes. */
+    @Override
+    public int compareTo(DomainName other) {
+        return Arrays.compare(lower, other.lower);
     }
 
     @Override

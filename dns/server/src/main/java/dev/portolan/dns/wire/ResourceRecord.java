@@ -7,10 +7,18 @@ import org.xbill.DNS.Section;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** A DNS resource record, with its RDATA in uncompressed wire format. Immutable. */
-public final class ResourceRecord {
+public final class ResourceRecord implements Comparable<ResourceRecord> {
+    private static final Comparator<ResourceRecord> ORDER =
+            Comparator.comparing(ResourceRecord::owner)
+                    .thenComparingInt(record -> record.type)
+                    .thenComparingInt(record -> record.recordClass)
+                    .thenComparingLong(record -> record.ttl)
+                    .thenComparing(record -> record.data, Arrays::compare);
+
     /** The heap overhead of a record, its owner name and their three arrays. */
     private static final int OBJECT_BYTES = 112;
 
@@ -215,6 +223,12 @@ public final class ResourceRecord {
                 && ttl == record.ttl
                 && owner.equals(record.owner)
                 && Arrays.equals(data, record.data);
+    }
+
+    /** Gives an arbitrary order, so that hash maps cope with equal hash codes. */
+    @Override
+    public int compareTo(ResourceRecord other) {
+        return ORDER.compare(this, other);
     }
 
     @Override

@@ -101,14 +101,21 @@ final class ReportedEndpointsTest {
      */
     @Test
     void aHugeHeadlessServiceIsTransferred() {
+        // All hostnames have the same hash code.
+        IntFunction<String> hostname =
+                i -> Integer.toBinaryString(1 << 15 | i).replace("0", "c0").replace("1", "an");
         report(
                 "db",
                 true,
                 1,
                 IntStream.range(0, 20_000)
-                        .mapToObj(i -> ready("10.0." + i / 256 + "." + i % 256))
+                        .mapToObj(i ->
+                                new ServiceEndpoint(
+                                        "10.0." + i / 256 + "." + i % 256,
+                                        Optional.of(hostname.apply(i)),
+                                        true))
                         .toList());
-        DomainName endpoint = name("10-0-70-1.fra.db");
+        DomainName endpoint = name(hostname.apply(17_921) + ".fra.db");
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long cpuNanosBefore = threads.getCurrentThreadCpuTime();
 
