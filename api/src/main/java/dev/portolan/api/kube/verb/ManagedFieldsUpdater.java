@@ -2,10 +2,12 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 
 import dev.portolan.api.convert.KindConversion;
 import dev.portolan.api.defaults.KindDefaults;
 import dev.portolan.api.patch.ApiVersions;
+import dev.portolan.api.patch.EmbeddedJson;
 import dev.portolan.api.patch.FieldManager;
 import dev.portolan.api.patch.ServerSideApply;
 import dev.portolan.api.protocol.ApiException;
@@ -86,9 +88,22 @@ final class ManagedFieldsUpdater {
     private static boolean isFieldSet(JsonNode set) {
         return set.propertyStream()
                 .allMatch(field ->
-                        (field.getKey().equals(".") || field.getKey().startsWith(":", 1))
+                        isPathElement(field.getKey())
                                 && field.getValue().isObject()
                                 && isFieldSet(field.getValue()));
+    }
+
+    /** As in Kubernetes, an element of an unknown type is valid. */
+    private static boolean isPathElement(String key) {
+        if (!key.startsWith(":", 1)) {
+            return key.equals(".");
+        }
+        return switch (key.charAt(0)) {
+            case 'k' -> EmbeddedJson.parse(key.substring(2)).isObject();
+            case 'v' -> !EmbeddedJson.parse(key.substring(2)).isMissingNode();
+            case 'i' -> Ints.tryParse(key.substring(2)) != null;
+            default -> true;
+        };
     }
 
     /**

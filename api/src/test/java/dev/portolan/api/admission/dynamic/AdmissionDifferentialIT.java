@@ -108,7 +108,14 @@ final class AdmissionDifferentialIT {
                                 policy:
                                   validations: [{expression: "false", messageExpression: "request.userInfo.uid + request.userInfo.extra['a.b/c'].join()"}]
                                 """)));
-        for (String name : List.of("rename-manager", "break-manager")) {
+        for (String name :
+                List.of(
+                        "rename-manager",
+                        "break-manager",
+                        "break-key",
+                        "break-value",
+                        "break-index",
+                        "add-value")) {
             install(CASES.webhooks(name, yaml("mutating: [{path: " + name + "}]"), webhooks));
         }
         installExamples();
@@ -323,7 +330,14 @@ final class AdmissionDifferentialIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"rename-manager, hook, 0", "break-manager, first, 1"})
+    @CsvSource({
+        "rename-manager, hook, 0",
+        "break-manager, first, 1",
+        "break-key, first, 1",
+        "break-value, first, 1",
+        "break-index, first, 1",
+        "add-value, first, 0"
+    })
     void keepsOnlyTheValidManagedFieldsOfAWebhook(String name, String manager, int warnings) {
         ObjectNode object = CASES.configMap(name);
         String path = pathOf(object) + "?fieldManager=first";

@@ -136,6 +136,14 @@ public final class TestWebhookServer implements AutoCloseable {
                     patch(response, "add", "/metadata/managedFields/0/manager", "\"hook\"");
             case "break-manager" ->
                     patch(response, "add", "/metadata/managedFields/0/operation", "\"Other\"");
+            case "break-key" ->
+                    patch(response, "add", "/metadata/managedFields/0/fieldsV1/k:1", "{}");
+            case "break-value" ->
+                    patch(response, "add", "/metadata/managedFields/0/fieldsV1/v:x", "{}");
+            case "break-index" ->
+                    patch(response, "add", "/metadata/managedFields/0/fieldsV1/i:x", "{}");
+            case "add-value" ->
+                    patch(response, "add", "/metadata/managedFields/0/fieldsV1/v:1", "{}");
             case "bad-patch" -> patch(response, "remove", "/missing/field", "1");
             case "unknown-field" -> patch(response, "add", "/unknown", "1");
             case "one-more" ->
