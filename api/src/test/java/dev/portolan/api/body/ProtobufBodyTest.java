@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 
 import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.resource.Json;
@@ -105,6 +106,22 @@ class ProtobufBodyTest {
                                 .path("propagationPolicy")
                                 .asText())
                 .isEqualTo("Orphan");
+    }
+
+    @Test
+    void keepsAFieldOfANewerKubernetesForValidationUnlessItIsZero() {
+        var newer =
+                UnknownFieldSet.newBuilder()
+                        .addField(98, UnknownFieldSet.Field.newBuilder().addVarint(0).build())
+                        .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                        .build();
+        V1.Pod pod =
+                V1.Pod.newBuilder()
+                        .setSpec(V1.PodSpec.newBuilder().setUnknownFields(newer))
+                        .build();
+
+        assertThat(ProtobufBody.decode(body("v1", "Pod", pod)).path("spec"))
+                .hasToString("{\"protobufField99\":true}");
     }
 
     @Test

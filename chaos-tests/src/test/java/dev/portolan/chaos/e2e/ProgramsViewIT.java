@@ -75,6 +75,16 @@ class ProgramsViewIT {
                         .allSatisfy(pod ->
                                 assertThat(ownerOf(pod)).isEqualTo(control.get("rs/bare").uid())));
         assertThat(control.run("get", "rs", "-o=name").lines()).hasSize(3);
+        String watch =
+                "/apis/apps/v1/namespaces/"
+                        + namespace.name()
+                        + "/replicasets?watch=1&timeoutSeconds=3";
+        assertThat(
+                        control.run("get", "--raw", watch)
+                                .lines()
+                                .map(line -> Document.parse(line).text("type"))
+                                .filter(type -> !type.equals("MODIFIED")))
+                .containsExactly("ADDED", "ADDED", "ADDED");
         control.run("delete", "rs", "--all", "--timeout=1m");
         assertThat(control.run("get", "rs", "-o=name").lines()).hasSize(1);
     }

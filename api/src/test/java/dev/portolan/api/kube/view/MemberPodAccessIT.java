@@ -240,6 +240,33 @@ class MemberPodAccessIT {
     }
 
     @Test
+    void aProxyCallPassesAdmissionAndIsAudited() {
+        view.allowPlace("memberclusters", "alpha");
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": "paths"},
+                 "spec": {"validations": [{"expression": "object.path == '/open'"}], "matchConstraints": {"resourceRules": [
+                   {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CONNECT"], "resources": ["pods/proxy"]}]}}}
+                """);
+        view.create(
+                "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings",
+                """
+                {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "paths"},
+                 "spec": {"policyName": "paths", "validationActions": ["Deny"]}}
+                """);
+
+        assertThat(view.call(ANN, "GET", PODS + "/web.alpha/proxy/open", ""))
+                .isInstanceOf(ApiResponse.Proxied.class);
+        assertThat(view.openAsAnn(PODS + "/web.alpha/proxy/closed").statusCode()).isEqualTo(422);
+        await().untilAsserted(() ->
+                assertThat(view.auditLines)
+                        .anyMatch(line ->
+                                line.contains("web.alpha/proxy/closed")
+                                        && line.contains("\"ann\"")));
+    }
+
+    @Test
     void everyPathNeedsRbac() {
         var stranger = new UserIdentity("stranger", List.of());
         for (String path :
@@ -249,6 +276,8 @@ class MemberPodAccessIT {
                         PODS + "/web.alpha",
                         PODS + "/web.alpha/log",
                         PODS + "/web.alpha/exec",
+                        PODS + "/web.alpha/proxy/",
+                        "/api/v1/namespaces/default/services/web/proxy/",
                         "/api/v1/nodes",
                         "/apis/metrics.k8s.io/v1beta1/pods",
                         "/api/v1/namespaces/default/events?fieldSelector=involvedObject.name=app")) {
