@@ -196,6 +196,13 @@ final class Field {
                 "may not be more than " + maxBytes + " bytes");
     }
 
+    void tooMany(int maxItems) {
+        report(
+                "FieldValueTooMany",
+                () -> "Too many: " + value.size(),
+                "must have at most " + maxItems + " items");
+    }
+
     void unsupported(List<String> supported) {
         report(
                 "FieldValueNotSupported",

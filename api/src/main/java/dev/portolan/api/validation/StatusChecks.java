@@ -6,9 +6,15 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 
+import dev.portolan.api.schema.column.JsonPath;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,13 +25,24 @@ import java.util.stream.Stream;
 final class StatusChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "counts", StatusChecks::counts,
-                    "jobOutcome", StatusChecks::jobOutcome,
-                    "jobProgress", StatusChecks::jobProgress,
-                    "staysTerminated", StatusChecks::staysTerminated,
-                    "onePerFamily", StatusChecks::onePerFamily,
-                    "storageKeys", StatusChecks::storageKeys,
-                    "eventNamespace", StatusChecks::eventNamespace);
+                    "counts",
+                    StatusChecks::counts,
+                    "jobOutcome",
+                    StatusChecks::jobOutcome,
+                    "jobProgress",
+                    StatusChecks::jobProgress,
+                    "staysTerminated",
+                    StatusChecks::staysTerminated,
+                    "onePerFamily",
+                    StatusChecks::onePerFamily,
+                    "podReferences",
+                    StatusChecks::podReferences,
+                    "warnedField",
+                    StatusChecks::warnedField,
+                    "storageKeys",
+                    StatusChecks::storageKeys,
+                    "eventNamespace",
+                    StatusChecks::eventNamespace);
 
     private static final Pattern INTERVAL = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
 
@@ -84,19 +101,23 @@ final class StatusChecks {
         boolean resumes =
                 trueTypes(status.get("conditions").old()).contains("Suspended")
                         && !trueTypes(status.get("conditions").value()).contains("Suspended");
+        Optional<Instant> started = timeOf(start.value());
         if (start.old().isTextual()
-                && start.isChanged()
+                && !timeOf(start.old()).equals(started)
                 && !spec.get("suspend").is("true")
                 && !resumes) {
             start.required("startTime cannot be changed for unsuspended job");
         }
         Field end = status.get("completionTime");
-        // Times in UTC sort as text.
-        if (end.text().endsWith("Z")
-                && start.text().endsWith("Z")
-                && end.text().compareTo(start.text()) < 0) {
-            end.invalid("must be equal to or after `startTime`");
-        }
+        timeOf(end.value())
+                .ifPresent(ended -> {
+                    if (started.filter(ended::isBefore).isPresent()) {
+                        end.invalid("must be equal to or after `startTime`");
+                    }
+                    if (!timeOf(end.old()).orElse(ended).equals(ended)) {
+                        end.invalid("field is immutable");
+                    }
+                });
         boolean isElastic =
                 spec.get("completionMode").is("Indexed")
                         && spec.get("completions").is(spec.get("parallelism").text());
@@ -113,6 +134,16 @@ final class StatusChecks {
         if (indexes(status.get("failedIndexes")).asRanges().stream()
                 .anyMatch(completed::intersects)) {
             status.get("failedIndexes").invalid("must not overlap completedIndexes");
+        }
+    }
+
+    /** Returns a time in whole seconds, as Kubernetes stores it. */
+    private static Optional<Instant> timeOf(JsonNode time) {
+        try {
+            return Optional.ofNullable(time.textValue())
+                    .map(text -> Instant.parse(text).truncatedTo(ChronoUnit.SECONDS));
+        } catch (DateTimeException e) {
+            return Optional.empty();
         }
     }
 
@@ -166,6 +197,32 @@ final class StatusChecks {
         if (all.stream().map(item -> item.get("ip").text().contains(":")).distinct().count()
                 < all.size()) {
             addresses.invalid("may specify no more than one IP for each IP family");
+        }
+    }
+
+    private static void podReferences(Field status) {
+        Field hostIp = status.get("hostIPs").item(0);
+        if (hostIp.isPresent() && !hostIp.get("ip").is(status.get("hostIP").text())) {
+            hostIp.get("ip").invalid("must be equal to `hostIP`");
+        }
+        Set<String> claims =
+                new HashSet<>(
+                        status.root().get("spec.resourceClaims").value().findValuesAsText("name"));
+        status.get("resourceClaimStatuses").items().stream()
+                .map(claim -> claim.get("name"))
+                .filter(name -> !claims.contains(name.text()))
+                .forEach(name ->
+                        name.invalid("must be the name of an entry in spec.resourceClaims"));
+    }
+
+    private static void warnedField(Field reference) {
+        if (reference.text().isBlank()) {
+            reference.required("");
+        }
+        try {
+            JsonPath.parse(reference.text().strip().replaceFirst("^\\w", ".$0"));
+        } catch (IllegalArgumentException e) {
+            reference.invalid("must be a JSONPath, such as spec.validations[0].expression");
         }
     }
 

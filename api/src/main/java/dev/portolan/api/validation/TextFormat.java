@@ -1,5 +1,8 @@
 package dev.portolan.api.validation;
 
+import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
+
 import dev.portolan.model.resource.LabelSyntax;
 
 import java.util.Arrays;
@@ -30,6 +33,9 @@ public enum TextFormat {
             text -> text.equals(".") || EXTERNAL_NAME.matches(text.replace('_', 'a')),
             SUBDOMAIN.requirement),
     DRIVER_NAME(text -> SUBDOMAIN.matches(text.toLowerCase(Locale.ROOT)), SUBDOMAIN.requirement),
+    POOL_NAME(
+            text -> Splitter.on('/').splitToStream(text).allMatch(SUBDOMAIN::matches),
+            "must be lowercase RFC 1123 subdomains that slashes separate"),
     QUALIFIED_NAME(
             LabelSyntax::isKey,
             "name part must consist of at most 63 alphanumeric characters, '-', '_' or '.', and"
@@ -87,7 +93,17 @@ public enum TextFormat {
             "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"),
     CIDR(
             text -> IpPrefix.parse(text).isPresent(),
-            "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
+            "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"),
+    INTERFACE_ADDRESS(
+            text ->
+                    IpPrefix.parse(text)
+                            .filter(prefix ->
+                                    text.equals(
+                                            InetAddresses.toAddrString(prefix.address())
+                                                    + "/"
+                                                    + prefix.length()))
+                            .isPresent(),
+            "must be an address in canonical CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)");
 
     @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
     private final Predicate<String> test;

@@ -76,6 +76,10 @@ final class ValueRules {
                     failIf(
                             field -> field.value().size() > Integer.parseInt(first),
                             field -> field.invalid("must not have more than " + first + " items"));
+            case "maxItems" ->
+                    failIf(
+                            field -> field.value().size() > Integer.parseInt(first),
+                            field -> field.tooMany(Integer.parseInt(first)));
             case "maxLength" ->
                     failIf(
                             field -> field.text().length() > Integer.parseInt(first),

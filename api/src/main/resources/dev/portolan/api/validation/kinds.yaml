@@ -156,24 +156,28 @@ v1.NetworkPolicyPeer: {$: networkPeer}
 v1.IPBlock: {$: ipBlock}
 
 # Devices
-v1.DeviceClassSpec: {selectors: atMost(32)}
+v1.DeviceClassSpec: {selectors: maxItems(32), config: maxItems(32)}
+v1.DeviceClassConfiguration: {opaque: present}
 resource.v1.ResourceClaim: {spec: immutable}
 v1.ResourceClaimTemplate: {spec: immutable}
-v1.DeviceClaim: {requests: atMost(32) unique(name), constraints: atMost(32), config: atMost(32)}
-v1.DeviceRequest: {$: deviceRequest, name: always:dnsLabel, firstAvailable: atMost(8) unique(name)}
+v1.DeviceClaim: {$: deviceClaim, requests: maxItems(32) unique(name), constraints: maxItems(32), config: maxItems(32)}
+v1.DeviceRequest: {$: deviceRequest, name: always:dnsLabel, firstAvailable: maxItems(8) unique(name)}
 v1.ExactDeviceRequest:
   deviceClassName: required subdomain
-  selectors: atMost(32)
+  selectors: maxItems(32)
   allocationMode: enum(All,ExactCount)
   count: if(allocationMode=ExactCount):min(1) if(allocationMode=All):invalid
 v1.DeviceSubRequest:
   name: always:dnsLabel
   deviceClassName: required subdomain
-  selectors: atMost(32)
+  selectors: maxItems(32)
   allocationMode: enum(All,ExactCount)
   count: if(allocationMode=ExactCount):min(1) if(allocationMode=All):invalid
 v1.DeviceSelector: {cel: present}
 v1.CELDeviceSelector: {expression: always:deviceSelector}
+v1.DeviceConstraint: {requests: maxItems(32) unique}
+v1.DeviceClaimConfiguration: {requests: maxItems(32) unique, opaque: present}
+v1.OpaqueDeviceConfiguration: {driver: required always:driverName maxLength(63), parameters: present driverData}
 
 # Configuration and access
 v1.ConfigMap: {$: configMapData}

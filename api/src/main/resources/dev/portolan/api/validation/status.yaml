@@ -20,11 +20,11 @@ v1.JobStatus:
   $: counts jobOutcome jobProgress
   ready: notAbove(active)
   failed: neverFalls
-  completionTime: onceSet
   completedIndexes: unless(/spec.completionMode=Indexed):optional:invalid
   failedIndexes: unless(/spec.backoffLimitPerIndex):invalid
 v1.UncountedTerminatedPods: {succeeded: each:notBlank, failed: each:notBlank}
 v1.PodStatus:
+  $: podReferences
   containerStatuses: staysTerminated
   initContainerStatuses: staysTerminated
   ephemeralContainerStatuses: staysTerminated
@@ -32,7 +32,7 @@ v1.PodStatus:
   nominatedNodeName: optional:subdomain
   observedGeneration: min(0)
   qosClass: onceSet
-  podIP: optional:at(podIPs[0]):ip
+  extendedResourceClaimStatus: opaque
   podIPs: onePerFamily
   hostIPs: onePerFamily
   resourceClaimStatuses: unique(name)
@@ -57,10 +57,23 @@ v1.PersistentVolumeClaimStatus:
 v1.ResourceQuotaStatus: {hard: quotaLimits, used: quotaLimits}
 v1.NamespaceStatus: {phase: "unless(/metadata.deletionTimestamp):at(Phase):optional:among(Active) if(/metadata.deletionTimestamp):at(Phase):always:among(Terminating)"}
 v1.ValidatingAdmissionPolicyStatus: {conditions: unique(type)}
+v1.ExpressionWarning: {fieldRef: always:warnedField}
 v1.APIServiceCondition: {status: "always:enum(True,False,Unknown)"}
-v1.ResourceClaimStatus: {allocation: onceSet, reservedFor: "unique(uid) unless(allocation):optional:forbidden"}
-v1.DeviceRequestAllocationResult: {driver: required driverName, device: always:dnsLabel}
-v1.DeviceAllocationConfiguration: {source: "required enum(FromClaim,FromClass)", opaque: present}
+v1.ResourceClaimStatus: {$: claimStatus, allocation: onceSet, reservedFor: "maxItems(256) unique(uid) unless(allocation):optional:forbidden"}
+v1.DeviceAllocationResult: {results: maxItems(32), config: maxItems(64)}
+v1.DeviceRequestAllocationResult:
+  request: any
+  driver: required always:driverName maxLength(63)
+  pool: required poolName maxLength(253)
+  device: always:dnsLabel
+v1.DeviceAllocationConfiguration: {source: "required enum(FromClaim,FromClass)", requests: maxItems(32) unique, opaque: present}
+v1.AllocatedDeviceStatus:
+  driver: required always:driverName maxLength(63)
+  pool: required poolName maxLength(253)
+  device: always:dnsLabel
+  conditions: maxItems(8) unique(type)
+  data: driverData
+v1.NetworkDeviceData: {interfaceName: maxLength(256), hardwareAddress: maxLength(128), ips: maxItems(16) unique each:interfaceAddress}
 v1.Condition:
   type: always:qualifiedName
   status: always:enum(False,True,Unknown)

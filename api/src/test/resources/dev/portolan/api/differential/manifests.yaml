@@ -479,7 +479,7 @@ spec: {selectors: [{cel: {expression: "device.driver == 'gpu.example.com'"}}]}
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaim
 metadata: {name: differential}
-spec: {devices: {requests: [{name: gpu, firstAvailable: [{name: all, deviceClassName: gpu, allocationMode: All}]}]}}
+spec: {devices: {requests: [{name: gpu, firstAvailable: [{name: all, deviceClassName: gpu, allocationMode: All}]}], config: [{requests: [gpu/all], opaque: {driver: a.io, parameters: {}}}]}}
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease, Event or
- * LimitRange is written.
+ * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Pod, Lease, Event
+ * or LimitRange is written.
  */
 final class KindNormalizer {
     private static final Pattern TIME_PARTS =
@@ -31,6 +31,9 @@ final class KindNormalizer {
             normalizeNamespace(object);
         } else if (kind.type().equals(ResourceType.SECRETS)) {
             encodeStringData(object);
+        } else if (kind.type().equals(ResourceType.PODS)
+                && object.get("status") instanceof ObjectNode status) {
+            alignPodIps(status);
         } else if (kind.kind().equals("Lease")) {
             formatMicroTime(object.path("spec"), "acquireTime");
             formatMicroTime(object.path("spec"), "renewTime");
@@ -63,6 +66,17 @@ final class KindNormalizer {
         }
         if (!(namespace.get("status") instanceof ObjectNode)) {
             namespace.putObject("status").put("phase", "Active");
+        }
+    }
+
+    /** Makes {@code podIP} the first of {@code podIPs}. If the two disagree, {@code podIP} wins. */
+    private static void alignPodIps(ObjectNode status) {
+        String address = status.path("podIP").asText("");
+        String first = status.at("/podIPs/0/ip").asText("");
+        if (address.isEmpty() && !first.isEmpty()) {
+            status.put("podIP", first);
+        } else if (!address.equals(first)) {
+            status.putArray("podIPs").addObject().put("ip", address);
         }
     }
 

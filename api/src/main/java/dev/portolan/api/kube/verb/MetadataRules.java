@@ -10,6 +10,7 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.validation.AllocatedDevices;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -155,6 +156,9 @@ final class MetadataRules {
             } else {
                 result.set("status", status.deepCopy());
             }
+        }
+        if (request.kind().type().equals(ResourceType.RESOURCE_CLAIMS)) {
+            AllocatedDevices.dropReleased(old.at("status"), result.path("status"));
         }
         ObjectNode metadata = (ObjectNode) result.get("metadata");
         String uid = submitted.path("metadata").path("uid").asText();
