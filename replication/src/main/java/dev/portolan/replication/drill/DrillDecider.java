@@ -2,7 +2,6 @@ package dev.portolan.replication.drill;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.DrillOptions;
@@ -84,12 +83,8 @@ public final class DrillDecider {
 
     /** A drill runs the tenant's newest code, so it goes only where the workload may. */
     private static Optional<String> barrierTo(ClusterName member, ApplicationView view) {
-        if (view.verdicts().isEmpty() && view.placement().isPresent()) {
-            return Optional.of("no policy selects the workload any more");
-        }
-        return Optional.ofNullable(view.verdicts().get(member))
-                .filter(PlacementVerdict::isBarred)
-                .map(verdict -> "the workload may not run in " + member + ": " + verdict.reason());
+        return view.placementBarrierTo(member)
+                .map(reason -> "the workload may not run in " + member + ": " + reason);
     }
 
     private static boolean isMoving(ApplicationView view) {

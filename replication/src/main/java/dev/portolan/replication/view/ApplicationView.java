@@ -323,11 +323,21 @@ public record ApplicationView(
         if (isGrantedTo(member) || application.status().primary().equals(Optional.of(member))) {
             return Optional.empty();
         }
-        return Optional.ofNullable(verdicts.get(member))
-                .filter(PlacementVerdict::isBarred)
-                .map(PlacementVerdict::reason)
+        return placementBarrierTo(member)
                 .or(() -> otherClaimsIn(member))
                 .or(() -> workloadDenialIn(member));
+    }
+
+    /**
+     * Returns the scheduler's objection. Without a present or former policy, nothing permits any
+     * member.
+     */
+    public Optional<String> placementBarrierTo(ClusterName member) {
+        return verdicts.isEmpty()
+                ? Optional.of("no policy places the workload")
+                : Optional.ofNullable(verdicts.get(member))
+                        .filter(PlacementVerdict::isBarred)
+                        .map(PlacementVerdict::reason);
     }
 
     /** Returns the reason why a member would not get a copy of the workload. */

@@ -132,6 +132,24 @@ class MemberRolesIT {
     }
 
     @Test
+    void withoutAPlacementPolicyNoReplicaIsPromoted() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protect(federation);
+            federation.deselect();
+            federation.startLeader(2);
+
+            federation.isolate("fra");
+
+            TestbedProbes.awaitStatus(
+                    federation,
+                    status ->
+                            status.phase().equals("Fenced")
+                                    && status.reason().contains("no policy places"));
+            assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("fra");
+        }
+    }
+
+    @Test
     void aReplicaOnAForbiddenMemberIsKeptButNotPromoted() throws Exception {
         try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
             protect(federation);

@@ -111,6 +111,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final List<String> events = new ArrayList<>();
     private final Set<String> withoutDefaultClass = new HashSet<>();
     private final Map<ClusterName, String> refusals = new ConcurrentHashMap<>();
+    private volatile boolean selected = true;
     private ControllerRuntime controller;
 
     public ReplicationTestbed(Path root, String... names) throws Exception {
@@ -340,7 +341,15 @@ public final class ReplicationTestbed implements AutoCloseable {
         refusals.put(new ClusterName(member), filter);
     }
 
+    /** Lets no policy select the workload. A new leader sees that at once. */
+    public void deselect() {
+        selected = false;
+    }
+
     private PlacementPreview.Result preview() {
+        if (!selected) {
+            return new PlacementPreview.NotSelected("no policy");
+        }
         PlacementRequest request =
                 WorkloadFixture.aStatefulSet("orders").requestWith(PolicyFixture.aPolicy("all"));
         List<PlacementVerdict> verdicts =
