@@ -36,10 +36,11 @@ public record MemberToken(String value, Instant issued, Instant renewAfter) {
     private static final String RENEW_AFTER_KEY = "renew-after";
 
     private static final String ISSUED_KEY = "issued";
-    /** Far above Kubernetes' tokens of about 1 KiB. The Secret that holds it is under no quota. */
-private static final int MAX_CHARACTERS = 16 << 10;
 
-private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+    /** Far above Kubernetes' tokens of about 1 KiB. The Secret that holds it is under no quota. */
+    private static final int MAX_CHARACTERS = 16 << 10;
+
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     /** The end of the year 9999, after which RFC 3339 has no dates. */
     private static final long MAX_EPOCH_SECOND = 253_402_300_799L;
@@ -62,8 +63,12 @@ private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
             throw MemberException.refused(
                     connection.member(), "request a token: " + response.message());
         }
-        if (token.length() > MAX_CHARACTERS) { throw MemberException.refused(connection.member(), "request a token: it has more than " + MAX_CHARACTERS + " characters"); }
-long grantedSeconds =
+        if (token.length() > MAX_CHARACTERS) {
+            throw MemberException.refused(
+                    connection.member(),
+                    "request a token: it has more than " + MAX_CHARACTERS + " characters");
+        }
+        long grantedSeconds =
                 response.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());
         return new MemberToken(
                 token,

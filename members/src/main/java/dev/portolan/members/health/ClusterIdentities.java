@@ -1,11 +1,11 @@
 package dev.portolan.members.health;
-import dev.portolan.model.resource.MessageText;
 
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -45,7 +45,8 @@ public final class ClusterIdentities implements IdentityClaims {
         }
         return Optional.of(
                         cluster.api().requireSuccess("get namespace kube-system", response).uid())
-                .filter(uid -> !uid.isEmpty()).map(MessageText::abbreviateName);
+                .filter(uid -> !uid.isEmpty())
+                .map(MessageText::abbreviateName);
     }
 
     @Override

@@ -36,8 +36,10 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
      */
     static final int TREE_BYTES_PER_VALUE = 80;
 
-/** The map or list of an object or array, with its table, beyond {@link #TREE_BYTES_PER_VALUE}. */
-static final int TREE_BYTES_PER_CONTAINER = 112;
+    /**
+     * The map or list of an object or array, with its table, beyond {@link #TREE_BYTES_PER_VALUE}.
+     */
+    static final int TREE_BYTES_PER_CONTAINER = 112;
 
     /** The cached last result of {@link #decodeCached}; volatile for safe publication. */
     private volatile @Nullable WeakReference<Object> decodedCache;

@@ -1,4 +1,5 @@
 package dev.portolan.model.resource;
+
 import com.google.common.primitives.Ints;
 
 import java.lang.invoke.MethodHandles;
@@ -102,7 +103,8 @@ final class JsonSummaryScanner {
         return mix(sum);
     }
 
-    private void enterContainer() { treeOverheadBytes += Document.TREE_BYTES_PER_CONTAINER;
+    private void enterContainer() {
+        treeOverheadBytes += Document.TREE_BYTES_PER_CONTAINER;
         position++;
         if (++depth > MAX_DEPTH) {
             throw new DocumentException("", "is nested deeper than " + MAX_DEPTH + " levels");

@@ -15,7 +15,7 @@ public final class MessageText {
     private static final int MAX_END_CHARACTERS = 800;
 
     private static final int MAX_NAME_CHARACTERS = 253;
-private static final int MAX_LISTED = 20;
+    private static final int MAX_LISTED = 20;
 
     private MessageText() {}
 
@@ -57,10 +57,14 @@ private static final int MAX_LISTED = 20;
         return abbreviate(message, MAX_CHARACTERS);
     }
 
-    /** Truncates a member's text that should be a name or an ID to the longest name in Kubernetes. */
-public static String abbreviateName(String name) { return abbreviate(name, MAX_NAME_CHARACTERS); }
+    /**
+     * Truncates a member's text that should be a name or an ID to the longest name in Kubernetes.
+     */
+    public static String abbreviateName(String name) {
+        return abbreviate(name, MAX_NAME_CHARACTERS);
+    }
 
-/** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
+    /** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
     public static String abbreviateMiddle(String message) {
         if (message.length() <= 2 * MAX_END_CHARACTERS) {
             return message;

@@ -73,7 +73,9 @@ final class PackedDocument extends Document {
     }
 
     @Override
-    int treeOverheadBytes() { return treeOverheadBytes; }
+    int treeOverheadBytes() {
+        return treeOverheadBytes;
+    }
 
     @Override
     public long memoryBytes() {

@@ -1,8 +1,8 @@
 package dev.portolan.model.resource;
-import com.google.common.primitives.Ints;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 
 /**
  * A document backed by a Jackson tree, used for objects that were built, edited or parsed in this
@@ -34,11 +34,21 @@ final class TreeDocument extends Document {
     }
 
     @Override
-    int treeOverheadBytes() { return Ints.saturatedCast(overheadBytes(root)); }
+    int treeOverheadBytes() {
+        return Ints.saturatedCast(overheadBytes(root));
+    }
 
-private static long overheadBytes(JsonNode node) { long bytes = TREE_BYTES_PER_VALUE + (node.isContainerNode() ? TREE_BYTES_PER_CONTAINER : 0); for (JsonNode child : node) { bytes += overheadBytes(child); } return bytes; }
+    private static long overheadBytes(JsonNode node) {
+        long bytes =
+                (long) TREE_BYTES_PER_VALUE
+                        + (node.isContainerNode() ? TREE_BYTES_PER_CONTAINER : 0);
+        for (JsonNode child : node) {
+            bytes += overheadBytes(child);
+        }
+        return bytes;
+    }
 
-@Override
+    @Override
     public long memoryBytes() {
         if (memoryBytes == 0) {
             memoryBytes = Math.max(weight(), toBytes().length);

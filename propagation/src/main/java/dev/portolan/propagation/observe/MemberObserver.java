@@ -1,5 +1,4 @@
 package dev.portolan.propagation.observe;
-import dev.portolan.model.resource.MessageText;
 
 import com.google.common.collect.Sets;
 
@@ -31,6 +30,7 @@ import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -186,7 +186,13 @@ public final class MemberObserver implements ProbedMember, AutoCloseable {
         dropOverflowedWatches();
         checkTruncatedNamespaces();
         String serverVersion =
-                connection.api().get("version").body().optionalText("gitVersion").map(MessageText::abbreviateName).orElse(version);
+                connection
+                        .api()
+                        .get("version")
+                        .body()
+                        .optionalText("gitVersion")
+                        .map(MessageText::abbreviateName)
+                        .orElse(version);
         ApiCatalog catalog = connection.discover();
         if (!serverVersion.equals(version) || !catalog.equals(discovered)) {
             version = serverVersion;

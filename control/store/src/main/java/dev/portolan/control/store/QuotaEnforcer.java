@@ -45,10 +45,13 @@ public final class QuotaEnforcer {
     /** The store's limit divided by this number is a reserve beyond that limit. */
     private static final int RESERVE_DIVISOR = 4;
 
-    /** A deletion records up to two Removals, which stay while a member may have the copy or its pods. */
-private static final int REMOVALS_PER_OBJECT = 4;
+    /**
+     * A deletion records up to two Removals, which stay while a member may have the copy or its
+     * pods.
+     */
+    private static final int REMOVALS_PER_OBJECT = 4;
 
-private final ResourceStore store;
+    private final ResourceStore store;
     private final Supplier<FederationState> states;
     private final Amount namespaceLimit;
     private final Amount storeLimit;
@@ -104,7 +107,9 @@ private final ResourceStore store;
             Namespace namespace = commit.key().namespace();
             boolean full =
                     state.usage().in(namespace).bytes() > 2 * namespaceLimit.bytes()
-                            || state.usage().total().bytes() > 2 * storeLimit.bytes() || state.usage().removalsOf(namespace) > REMOVALS_PER_OBJECT * namespaceLimit.objects();
+                            || state.usage().total().bytes() > 2 * storeLimit.bytes()
+                            || state.usage().removalsOf(namespace)
+                                    > REMOVALS_PER_OBJECT * namespaceLimit.objects();
             if (full
                     && !isExempt(namespace)
                     && dependencyCount(commit.placement())
@@ -115,7 +120,9 @@ private final ResourceStore store;
                         StoreException.Reason.QUOTA_EXCEEDED,
                         "namespace "
                                 + namespace
-                                + " or the store holds twice its storage limit, or too many of its Removals wait for a member; delete objects, see kubectl get removals, or raise the storage settings");
+                                + " or the store holds twice its storage limit, or too many of its"
+                                + " Removals wait for a member; delete objects, see kubectl get"
+                                + " removals, or raise the storage settings");
             }
             return committer.commit(commit);
         };

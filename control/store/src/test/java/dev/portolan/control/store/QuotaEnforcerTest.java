@@ -1,12 +1,11 @@
 package dev.portolan.control.store;
-import dev.portolan.model.cluster.TemplateRef;
-import dev.portolan.model.cluster.Removal;
-import java.util.function.Function;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.store.state.StorageUsage.Amount;
+import dev.portolan.model.cluster.Removal;
+import dev.portolan.model.cluster.TemplateRef;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Tests the storage limits, here 2 objects and 10,000 bytes per namespace, and 100 objects and
@@ -192,19 +192,33 @@ final class QuotaEnforcerTest {
         return new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of(namespace), name);
     }
 
-@Test void aNamespaceWhoseRemovalsPileUpGetsNoNewPlacements() {
-PlanCommitter committer = quota.limiting(_ -> new PlanCommitter.Committed(Revision.ZERO));
-Function<String, PlanCommitter.Commit> placing = namespace -> new PlanCommitter.Commit(new ResourceKey(ResourceType.PLACEMENTS, Namespace.of(namespace), "a"), content(100), Optional.empty(), key(namespace, "a"), Revision.ZERO, new Term(1));
-for (int i = 0; i < 9; i++) {
-assertThat(committer.commit(placing.apply("shop"))).isNotNull();
-TemplateRef template = TemplateRef.named(key("shop", "gone-" + i));
-unlimitedStore.write(Write.create(Removal.key(template), Removal.of(template).toDocument()));
-}
+    @Test
+    void aNamespaceWhoseRemovalsPileUpGetsNoNewPlacements() {
+        PlanCommitter committer = quota.limiting(_ -> new PlanCommitter.Committed(Revision.ZERO));
+        Function<String, PlanCommitter.Commit> placing =
+                namespace ->
+                        new PlanCommitter.Commit(
+                                new ResourceKey(
+                                        ResourceType.PLACEMENTS, Namespace.of(namespace), "a"),
+                                content(100),
+                                Optional.empty(),
+                                key(namespace, "a"),
+                                Revision.ZERO,
+                                new Term(1));
+        for (int i = 0; i < 9; i++) {
+            assertThat(committer.commit(placing.apply("shop"))).isNotNull();
+            TemplateRef template = TemplateRef.named(key("shop", "gone-" + i));
+            unlimitedStore.write(
+                    Write.create(Removal.key(template), Removal.of(template).toDocument()));
+        }
 
-assertThatThrownBy(() -> committer.commit(placing.apply("shop"))).hasMessageContaining("Removals");
-assertThat(committer.commit(placing.apply("other"))).isNotNull();
-create("shop", "a", 0);
-unlimitedStore.write(new Write.Delete(Removal.key(TemplateRef.named(key("shop", "gone-0"))), Optional.empty()));
-assertThat(committer.commit(placing.apply("shop"))).isNotNull();
-}
+        assertThatThrownBy(() -> committer.commit(placing.apply("shop")))
+                .hasMessageContaining("Removals");
+        assertThat(committer.commit(placing.apply("other"))).isNotNull();
+        create("shop", "a", 0);
+        unlimitedStore.write(
+                new Write.Delete(
+                        Removal.key(TemplateRef.named(key("shop", "gone-0"))), Optional.empty()));
+        assertThat(committer.commit(placing.apply("shop"))).isNotNull();
+    }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.control.store.state;
-import dev.portolan.model.object.ObjectFields;
 
 import dev.portolan.model.collection.PersistentSortedMap;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,7 +15,8 @@ import java.util.Optional;
  * checked. Derived from the objects, never stored. Immutable.
  */
 public final class StorageUsage {
-    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty(), PersistentSortedMap.empty());
+    static final StorageUsage EMPTY =
+            new StorageUsage(Amount.ZERO, PersistentSortedMap.empty(), PersistentSortedMap.empty());
 
     /**
      * The memory of an object's key and of its entries in the indexes of the store and the control
@@ -51,8 +52,11 @@ public final class StorageUsage {
 
     private final PersistentSortedMap<Namespace, Amount> removals;
 
-private StorageUsage(Amount total, PersistentSortedMap<Namespace, Amount> byNamespace, PersistentSortedMap<Namespace, Amount> removals) {
-this.removals = removals;
+    private StorageUsage(
+            Amount total,
+            PersistentSortedMap<Namespace, Amount> byNamespace,
+            PersistentSortedMap<Namespace, Amount> removals) {
+        this.removals = removals;
         this.total = total;
         this.byNamespace = byNamespace;
     }
@@ -79,27 +83,44 @@ this.removals = removals;
     }
 
     /** Returns the number of Removals whose templates are or were in a namespace. */
-public long removalsOf(Namespace namespace) {
-return removals.get(namespace).orElse(Amount.ZERO).objects();
-}
+    public long removalsOf(Namespace namespace) {
+        return removals.get(namespace).orElse(Amount.ZERO).objects();
+    }
 
-/** A Removal counts apart, so that a deletion frees its quota and uses nobody else's. Any member can add MemberServices to a namespace, so they count only in the total. */
-StorageUsage plus(StoredObject object, Amount change) {
-ResourceKey key = object.key();
-if (change.equals(Amount.ZERO)) { return this; }
-if (key.type().equals(ResourceType.REMOVALS)) {
-Namespace origin = ObjectFields.tryRead(object.content(), removal -> Namespace.of(removal.text("spec", "template", "namespace"))).orElse(Namespace.NONE);
-return new StorageUsage(total, byNamespace, plus(removals, origin, change));
-}
-return new StorageUsage(total.plus(change), key.type().equals(ResourceType.MEMBER_SERVICES) ? byNamespace : plus(byNamespace, key.namespace(), change), removals);
-}
+    /**
+     * A Removal counts apart, so that a deletion frees its quota and uses nobody else's. Any member
+     * can add MemberServices to a namespace, so they count only in the total.
+     */
+    StorageUsage plus(StoredObject object, Amount change) {
+        ResourceKey key = object.key();
+        if (change.equals(Amount.ZERO)) {
+            return this;
+        }
+        if (key.type().equals(ResourceType.REMOVALS)) {
+            Namespace origin =
+                    ObjectFields.tryRead(
+                                    object.content(),
+                                    removal ->
+                                            Namespace.of(
+                                                    removal.text("spec", "template", "namespace")))
+                            .orElse(Namespace.NONE);
+            return new StorageUsage(total, byNamespace, plus(removals, origin, change));
+        }
+        return new StorageUsage(
+                total.plus(change),
+                key.type().equals(ResourceType.MEMBER_SERVICES)
+                        ? byNamespace
+                        : plus(byNamespace, key.namespace(), change),
+                removals);
+    }
 
-private static PersistentSortedMap<Namespace, Amount> plus(PersistentSortedMap<Namespace, Amount> amounts, Namespace namespace, Amount change) {
-Amount sum = amounts.get(namespace).orElse(Amount.ZERO).plus(change);
-return sum.objects() == 0 ? amounts.remove(namespace) : amounts.put(namespace, sum);
-}
+    private static PersistentSortedMap<Namespace, Amount> plus(
+            PersistentSortedMap<Namespace, Amount> amounts, Namespace namespace, Amount change) {
+        Amount sum = amounts.get(namespace).orElse(Amount.ZERO).plus(change);
+        return sum.objects() == 0 ? amounts.remove(namespace) : amounts.put(namespace, sum);
+    }
 
-StorageUsage without(StoredObject object) {
+    StorageUsage without(StoredObject object) {
         return plus(object, Amount.ZERO.minus(Amount.of(object.content())));
     }
 }
