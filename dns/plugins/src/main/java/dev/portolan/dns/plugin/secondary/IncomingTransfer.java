@@ -10,12 +10,21 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.ZoneTransferException;
 import org.xbill.DNS.ZoneTransferIn;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Collects one AXFR or IXFR, and aborts it if the primary sends too much. Not thread-safe. */
 final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
+    /** The heap of a zone's node and its builder, besides the name. */
+    private static final int NODE_BYTES = 256;
+
     private final long maxBytes;
+
+    /** The owners and their ancestors, each of which becomes a node. */
+    private final Set<DomainName> names = new HashSet<>();
 
     /**
      * One section for an AXFR. For an IXFR, deletions and additions in turn, each led by an SOA.
@@ -62,14 +71,26 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
     @Override
     public void handleRecord(Record received) throws ZoneTransferException {
         ResourceRecord record = ResourceRecord.of(received);
-        retainedBytes += record.retainedBytes();
-        if (retainedBytes > maxBytes) {
-            throw new ZoneTransferException(
-                    "the zone needs more than "
-                            + maxBytes
-                            + " bytes; raise the heap if that is intended");
+        if (!tryCharge(record)) {
+            throw new ZoneTransferException(tooLarge());
         }
         sections.getLast().add(record);
+    }
+
+    private boolean tryCharge(ResourceRecord record) {
+        retainedBytes += record.retainedBytes();
+        for (DomainName name = record.owner();
+                !name.equals(DomainName.ROOT) && names.add(name);
+                name = name.parent()) {
+            retainedBytes += NODE_BYTES + 2L * name.length();
+        }
+        return retainedBytes <= maxBytes;
+    }
+
+    private String tooLarge() {
+        return "the zone needs more than "
+                + maxBytes
+                + " bytes; raise the heap if that is intended";
     }
 
     /** Returns the zone of a finished AXFR. */
@@ -78,12 +99,15 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
     }
 
     /** Returns the zone after a finished IXFR, which may have brought nothing or the whole zone. */
-    Zone applyTo(Zone previous) throws ZoneException {
+    Zone applyTo(Zone previous) throws IOException {
         if (sections.isEmpty()) {
             return previous;
         }
         if (!incremental) {
             return toZone(previous.origin()).withHistoryFrom(previous);
+        }
+        if (!previous.axfrRecords().stream().allMatch(this::tryCharge)) {
+            throw new IOException(tooLarge());
         }
         List<ZoneChange> changes = new ArrayList<>();
         for (int i = 0; i + 1 < sections.size(); i += 2) {
