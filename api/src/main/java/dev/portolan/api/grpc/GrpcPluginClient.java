@@ -15,6 +15,7 @@ import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.Document;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
@@ -22,7 +23,6 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientResponse;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +121,16 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
                             vertx.setTimer(
                                     2 * plugin.spec().timeout().toMillis(), _ -> call.cancel());
                     return call.send(request)
-                            .compose(GrpcClientResponse::last)
+                            .compose(response -> {
+                                if (response.encoding() == null
+                                        || response.encoding().equals("identity")) {
+                                    return response.last();
+                                }
+                                // Vert.x would inflate 256 KiB to 256 MiB.
+                                call.cancel();
+                                return Future.<JudgeResponse>failedFuture(
+                                        "compressed responses are not supported");
+                            })
                             .onComplete(_ -> vertx.cancelTimer(timer));
                 })
                 .toCompletionStage()

@@ -52,6 +52,9 @@ final class GrpcPluginClientIT {
                             if (request.getManifest().contains("mute")) {
                                 return;
                             }
+                            if (request.getManifest().contains("zipped")) {
+                                call.response().encoding("gzip");
+                            }
                             JudgeResponse.Builder response = JudgeResponse.newBuilder();
                             request.getClustersList()
                                     .forEach(cluster ->
@@ -83,6 +86,25 @@ final class GrpcPluginClientIT {
     void close() throws Exception {
         pluginClient.close();
         vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void inflatesNoResponse() {
+        var spec =
+                new PlacementPlugin.Spec(
+                        "127.0.0.1:" + server.actualPort(),
+                        Optional.empty(),
+                        Duration.ofSeconds(10));
+        Document zipped = WEB.edit(root -> root.withObject("/metadata").put("name", "zipped"));
+
+        PluginResponse response =
+                pluginClient.call(
+                        new PlacementPlugin("taste", spec),
+                        zipped,
+                        List.of(aCluster("fra").build()),
+                        NOW);
+
+        assertThat(response.fault()).contains("compressed");
     }
 
     @Test

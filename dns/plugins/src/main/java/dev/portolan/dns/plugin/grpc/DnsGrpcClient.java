@@ -15,6 +15,7 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.InvalidStatusException;
 import io.vertx.grpc.common.GrpcStatus;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeoutException;
 final class DnsGrpcClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnsGrpcClient.class);
     private static final ServiceName SERVICE = ServiceName.create(DnsPacket.SERVICE);
+    private static final int MAX_WAITING_CALLS = 4096;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final HttpClientOptions options;
@@ -80,7 +82,10 @@ final class DnsGrpcClient implements AutoCloseable {
         Vertx vertx =
                 Vertx.vertx(
                         new VertxOptions().setEventLoopPoolSize(1).setFileSystemOptions(noFiles));
-        var pool = new PoolOptions().setHttp2MaxSize(maxConnections);
+        var pool =
+                new PoolOptions()
+                        .setHttp2MaxSize(maxConnections)
+                        .setMaxWaitQueueSize(MAX_WAITING_CALLS);
         GrpcClient grpc = GrpcClient.client(vertx, vertx.createHttpClient(options, pool));
         client = Optional.of(new RunningClient(vertx, grpc));
     }
@@ -97,7 +102,7 @@ final class DnsGrpcClient implements AutoCloseable {
         var response = new CompletableFuture<Buffer>();
         running.vertx()
                 .runOnContext(_ ->
-                        call(running.grpc(), upstream, message, timeout)
+                        call(running, upstream, message, timeout)
                                 .onSuccess(response::complete)
                                 .onFailure(response::completeExceptionally));
         try {
@@ -119,15 +124,33 @@ final class DnsGrpcClient implements AutoCloseable {
     }
 
     private static Future<Buffer> call(
-            GrpcClient grpc, SocketAddress upstream, byte[] message, Duration timeout) {
+            RunningClient running, SocketAddress upstream, byte[] message, Duration timeout) {
         return Future.succeededFuture(upstream)
-                .compose(grpc::request)
-                .compose(request ->
-                        request.serviceName(SERVICE)
-                                .methodName(DnsPacket.METHOD)
-                                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                                .send(Buffer.buffer(DnsPacket.wrap(message))))
-                .compose(GrpcClientResponse::last);
+                .compose(running.grpc()::request)
+                .compose(request -> {
+                    // Otherwise a silent upstream would keep the stream.
+                    long timer =
+                            running.vertx()
+                                    .setTimer(
+                                            Math.max(1, timeout.toMillis()), _ -> request.cancel());
+                    return request.serviceName(SERVICE)
+                            .methodName(DnsPacket.METHOD)
+                            .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                            .send(Buffer.buffer(DnsPacket.wrap(message)))
+                            .compose(response -> readUncompressed(request, response))
+                            .onComplete(_ -> running.vertx().cancelTimer(timer));
+                });
+    }
+
+    /** Vert.x would inflate a message to a thousand times its limit. */
+    private static Future<Buffer> readUncompressed(
+            GrpcClientRequest<Buffer, Buffer> request,
+            GrpcClientResponse<Buffer, Buffer> response) {
+        if (response.encoding() == null || response.encoding().equals("identity")) {
+            return response.last();
+        }
+        request.cancel();
+        return Future.failedFuture("compressed responses are not supported");
     }
 
     /** Stops the event loop. Calls in flight fail. */
