@@ -2,6 +2,7 @@ package dev.portolan.api.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.NewerField;
 
@@ -24,5 +25,25 @@ public interface KindLookup {
      */
     default Optional<NewerField> newestField(ServedKind kind, JsonNode object) {
         return Optional.empty();
+    }
+
+    /** Returns the first value of an object that a client could not decode, with its path. */
+    default Optional<String> typeError(ResourceType type, Document object) {
+        return byType(type).stream()
+                .flatMap(kind ->
+                        SchemaValidator.validateTypes(kind.schema(), object.node())
+                                .problems()
+                                .stream()
+                                // A sum of valid counts may exceed a CRD's bounds.
+                                .filter(problem ->
+                                        problem.cause()
+                                                        == ValidationReport.Cause
+                                                                .FieldValueTypeInvalid
+                                                || (kind.applied().isEmpty()
+                                                        && problem.cause()
+                                                                == ValidationReport.Cause
+                                                                        .FieldValueInvalid)))
+                .map(problem -> problem.field() + ": " + problem.message())
+                .findFirst();
     }
 }

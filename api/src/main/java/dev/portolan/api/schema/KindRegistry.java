@@ -1,6 +1,5 @@
 package dev.portolan.api.schema;
 
-import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
@@ -136,26 +135,6 @@ public final class KindRegistry implements KindLookup {
     @Override
     public Optional<ServedKind> byType(ResourceType type) {
         return Optional.ofNullable(preferred.get(type));
-    }
-
-    /** Returns the first value of an object that a client could not decode, with its path. */
-    public Optional<String> typeError(ResourceType type, Document object) {
-        return byType(type).stream()
-                .flatMap(kind ->
-                        SchemaValidator.validateTypes(kind.schema(), object.node())
-                                .problems()
-                                .stream()
-                                // A sum of valid counts may exceed a CRD's bounds.
-                                .filter(problem ->
-                                        problem.cause()
-                                                        == ValidationReport.Cause
-                                                                .FieldValueTypeInvalid
-                                                || (kind.applied().isEmpty()
-                                                        && problem.cause()
-                                                                == ValidationReport.Cause
-                                                                        .FieldValueInvalid)))
-                .map(problem -> problem.field() + ": " + problem.message())
-                .findFirst();
     }
 
     /** A lazy initialization holder, because loading the schemas is slow. */

@@ -50,17 +50,12 @@ final class ScalarValidator {
     private static boolean hasType(Scalar scalar, JsonNode value) {
         return switch (scalar.type()) {
             case STRING -> value.isTextual();
-            case INTEGER -> isInteger(value);
+            case INTEGER -> value.isIntegralNumber();
             case NUMBER -> value.isNumber();
             case BOOLEAN -> value.isBoolean();
-            case INT_OR_STRING -> isInteger(value) || value.isTextual();
+            case INT_OR_STRING -> value.isIntegralNumber() || value.isTextual();
             case QUANTITY -> value.isNumber() || value.isTextual();
         };
-    }
-
-    private static boolean isInteger(JsonNode value) {
-        return value.isIntegralNumber()
-                || (value.isNumber() && value.decimalValue().stripTrailingZeros().scale() <= 0);
     }
 
     private static String describeType(Scalar.Type type) {

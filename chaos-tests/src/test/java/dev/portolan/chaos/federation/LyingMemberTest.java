@@ -368,7 +368,16 @@ final class LyingMemberTest {
         federation.play(new Act.Apply("web"), new Act.Wait(10));
         var service = new ResourceKey(ResourceType.SERVICES, Manifests.APPS, "web");
 
-        for (Object hostname : List.of("lb.example.org", 7, "x".repeat(200_000))) {
+        for (Map<String, ?> ingress :
+                List.of(
+                        Map.of("hostname", "lb.example.org"),
+                        Map.of("hostname", 7),
+                        Map.of("hostname", "x".repeat(200_000)),
+                        Map.of(
+                                "hostname",
+                                "other",
+                                "ports",
+                                List.of(Map.of("port", 80.0, "protocol", "TCP"))))) {
             federation
                     .member("alpha")
                     .put(
@@ -377,7 +386,7 @@ final class LyingMemberTest {
                                 root.withObject("/spec").put("type", "LoadBalancer");
                                 root.withObject("/status/loadBalancer")
                                         .putArray("ingress")
-                                        .add(Json.tree(Map.of("hostname", hostname)));
+                                        .add(Json.tree(ingress));
                             });
             federation.play(new Act.Wait(5));
 

@@ -193,7 +193,7 @@ final class MemberFeed {
             if (!scope.namespace().isNone() && !scope.namespace().equals(key.namespace())) {
                 return;
             }
-            if (!ViewPresenter.isShown(object)) {
+            if (!presenter.isShown(scope.type(), object)) {
                 cache.remove(member, key);
                 return;
             }

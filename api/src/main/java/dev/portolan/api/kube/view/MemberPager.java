@@ -187,7 +187,7 @@ final class MemberPager {
                 // read.
                 .filter(object ->
                         namespace.isNone() || namespace.equals(object.content().namespace()))
-                .filter(ViewPresenter::isShown)
+                .filter(object -> presenter.isShown(request.kind().type(), object))
                 .map(object -> entryOf(request.kind().type(), object))
                 .filter(access.visibleTo(request.caller()))
                 .filter(entry -> !entry.isCopy() || QualifiedNames.selectsCopies(request.request()))

@@ -11,10 +11,14 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.workload.RolloutHistory;
 import dev.portolan.model.workload.WorkloadRef;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +30,8 @@ import java.util.Set;
  * member for the revision that it runs. Thread-safe.
  */
 final class ViewPresenter {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewPresenter.class);
+
     /** The label by which a Deployment's ReplicaSet selects its pods. */
     static final String HASH_LABEL = "pod-template-hash";
 
@@ -58,11 +64,19 @@ final class ViewPresenter {
     }
 
     /**
-     * Returns false for an object that the control cluster's own stands for, and for a member's own
-     * Job.
+     * Returns false for an object that the control cluster's own stands for, for a member's own
+     * Job, and for one that would break the list of a typed client.
      */
-    static boolean isShown(MemberObject object) {
+    boolean isShown(ResourceType type, MemberObject object) {
         Document content = object.content();
+        Optional<String> error = kinds.typeError(type, content);
+        if (error.isPresent()) {
+            LOG.debug(
+                    "event=member-object-unreadable member={} reason=\"{}\"",
+                    object.member(),
+                    error.get());
+            return false;
+        }
         return switch (content.kind()) {
             case "ReplicaSet" ->
                     !isTemplate(content.kind(), content.name(), object)

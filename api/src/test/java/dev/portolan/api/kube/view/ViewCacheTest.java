@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.ViewKinds;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -15,6 +17,8 @@ import dev.portolan.model.view.MemberObject;
 import dev.portolan.model.workload.WorkloadRef;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +94,24 @@ class ViewCacheTest {
             }
 
             assertThat(store.lists()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v1, Pod", "v1, Node", "v1, Event", "discovery.k8s.io/v1, EndpointSlice"})
+    void anObjectThatNoClientCouldReadIsNotShown(String apiVersion, String kind) {
+        KindRegistry kinds = KindRegistry.federation().withKinds(ViewKinds.served());
+        ResourceType type = kinds.byKind(apiVersion, kind).orElseThrow().type();
+        Document valid = Document.wrap(Json.object(apiVersion, kind));
+        Document invalid =
+                valid.edit(root -> root.withObject("/metadata").put("creationTimestamp", "x"));
+        try (var store = new InstrumentedStore()) {
+            var presenter = new ViewPresenter(store, kinds);
+
+            assertThat(presenter.isShown(type, new MemberObject(ALPHA, valid, Optional.empty())))
+                    .isTrue();
+            assertThat(presenter.isShown(type, new MemberObject(ALPHA, invalid, Optional.empty())))
+                    .isFalse();
         }
     }
 
