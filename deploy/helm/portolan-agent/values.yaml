@@ -15,7 +15,7 @@ pullSecrets: []
 controlNodes: []
 # The control cluster's certificate authority, in PEM.
 controlAuthority: ""
-# IP:PORT of the DNS servers for clusterset.local. Default: the control nodes, and the standby resolver that `portolan join` adds.
+# IP:PORT of the DNS servers for clusterset.local. Default: the gateway, or else the control nodes and a standby resolver.
 resolvers: []
 # true: `portolan join` leaves the cluster's CoreDNS to you.
 skipDns: false
@@ -28,3 +28,7 @@ volumes: false
 kubeletDir: ""
 # A hardware watchdog on the nodes, such as /dev/watchdog. It resets a node whose protected pods could otherwise outlive their lease.
 watchdogDevice: ""
+# true: installs the managed gateway, which carries calls to and from other members. After you change this value, run `portolan join`.
+gateway: false
+# The gateway's HAProxy.
+gatewayImage: haproxy:2.6

@@ -13,18 +13,23 @@ and AgentChartIT checks that both give the same objects.
 
 {{- $files := list "access" "agent" }}
 {{- $member := printf "--member=%s" .Values.member }}
-{{- $arguments := dict "Deployment" (list $member) "DaemonSet" (list $member (printf "--image=%s" .Values.image)) }}
+{{- $arguments := dict "portolan-agent" (list $member) "portolan-gateway" (list $member) "portolan-volumes" (list $member (printf "--image=%s" .Values.image)) }}
 {{- with .Values.kubeletDir }}
-  {{- $_ := set $arguments "DaemonSet" (append $arguments.DaemonSet (printf "--kubelet-dir=%s" .)) }}
+  {{- $_ := set $arguments "portolan-volumes" (append (get $arguments "portolan-volumes") (printf "--kubelet-dir=%s" .)) }}
 {{- end }}
 {{- range .Values.controlNodes }}
-  {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--control=%s" .)) }}
+  {{- $_ := set $arguments "portolan-agent" (append (get $arguments "portolan-agent") (printf "--control=%s" .)) }}
 {{- end }}
 {{- if eq .Values.mode "Push" }}
-  {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--pushed-by=%s" .Values.federation)) }}
+  {{- $_ := set $arguments "portolan-agent" (append (get $arguments "portolan-agent") (printf "--pushed-by=%s" .Values.federation)) }}
 {{- end }}
 {{- if .Values.operators }}
   {{- $files = append $files "operators" }}
+{{- end }}
+{{- if .Values.gateway }}
+  {{- $files = append $files "gateway" }}
+{{- else if not .Values.resolvers }}
+  {{- $files = append $files "standby-dns" }}
 {{- end }}
 {{- if .Values.volumes }}
   {{- $files = concat $files (list "volume-crds" "volumes") }}
@@ -58,10 +63,14 @@ data:
 {{- range $files }}
   {{- range splitList "\n---\n" ($.Files.Get (printf "generated/%s.yaml" .)) }}
     {{- with $object := fromYaml . }}
-      {{- with get $arguments $object.kind }}
+      {{- $name := $object.metadata.name }}
+      {{- if has $object.kind (list "Deployment" "DaemonSet") }}
         {{- $container := first $object.spec.template.spec.containers }}
         {{- $_ := set $container "image" $.Values.image }}
-        {{- $_ := set $container "args" (concat $container.args .) }}
+        {{- $_ := set $container "args" (concat $container.args (get $arguments $name | default list)) }}
+        {{- if eq $name "portolan-gateway" }}
+          {{- $_ := set (last $object.spec.template.spec.containers) "image" $.Values.gatewayImage }}
+        {{- end }}
         {{- if and $.Values.watchdogDevice (eq $object.kind "DaemonSet") }}
           {{- $_ := set $container "env" (append $container.env (dict "name" "WATCHDOG_DEVICE" "value" $.Values.watchdogDevice)) }}
         {{- end }}
@@ -69,6 +78,8 @@ data:
           {{- $pod := $object.spec.template.spec }}
           {{- $_ := set $pod "imagePullSecrets" (append ($pod.imagePullSecrets | default list) (dict "name" .)) }}
         {{- end }}
+      {{- else if and (eq $object.kind "ConfigMap") (eq $name "portolan-standby-dns") }}
+        {{- $_ := set $object "data" (dict "Corefile" ($.Files.Get "generated/Corefile")) }}
       {{- end }}
       {{- $_ := merge $object.metadata (dict "labels" (dict "app.kubernetes.io/managed-by" $.Release.Service)) }}
 ---

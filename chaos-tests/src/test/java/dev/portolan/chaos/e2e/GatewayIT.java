@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Tests managed gateways on the lab's separate networks; {@code scripts/gateway-story} runs it. The
@@ -400,6 +401,55 @@ class GatewayIT {
     }
 
     @Test
+    void theAgentsChartInstallsTheGatewayAndUpgradesItWithoutAJoin(@TempDir Path directory)
+            throws IOException {
+        federation.asMemberAdmin("unjoin", "gamma").success();
+        Path values =
+                Files.writeString(
+                        directory.resolve("values.yaml"),
+                        federation
+                                .join(
+                                        "gamma",
+                                        "--mode=pull",
+                                        "--gateway=managed",
+                                        "--dry-run",
+                                        "--only=values")
+                                .success());
+        try {
+            upgradeChart(values, "--install", "--create-namespace");
+            assertThat(federation.join("gamma").success()).contains("to Helm");
+            awaitRoutes();
+
+            upgradeChart(values, "--set=gatewayImage=localhost/haproxy:next");
+            awaitRollout(gamma);
+            assertThat(
+                            gamma.in("portolan-system")
+                                    .field(
+                                            "pods",
+                                            "{..spec.containers[?(@.name=='haproxy')].image}"))
+                    .isEqualTo("localhost/haproxy:next localhost/haproxy:next");
+            awaitRoutes();
+            assertThat(federation.join("gamma").success())
+                    .as("a later join agrees with the release")
+                    .contains("to Helm");
+
+            gamma.in("portolan-system").run("delete", "deployment/portolan-gateway");
+            assertThat(federation.join("gamma").err()).contains("lacks its Deployment");
+
+            upgradeChart(values, "--set=gateway=false");
+            assertThat(federation.join("gamma").success()).contains("removed the gateway");
+            eventually(() -> assertThat(calls(gamma, "web", 20)).containsOnly("gamma"));
+        } finally {
+            federation.asMemberAdmin("unjoin", "gamma").success();
+            federation
+                    .helm("gamma", "uninstall", "portolan-agent", "--namespace=portolan-system")
+                    .success();
+            gamma.run("delete", "namespace/portolan-system"); // Helm leaves it
+            federation.join("gamma", "--mode=pull", "--gateway=managed").success();
+        }
+    }
+
+    @Test
     void deletedObjectsComeBackOrAreNamed() {
         LabKubectl system = beta.in("portolan-system");
         assertThat(
@@ -500,6 +550,29 @@ class GatewayIT {
         } finally {
             federation.join("beta", "--mode=push").success();
         }
+    }
+
+    private void upgradeChart(Path values, String... options) {
+        federation
+                .helm(
+                        "gamma",
+                        Stream.concat(
+                                        Stream.of(
+                                                "upgrade",
+                                                "portolan-agent",
+                                                HelmRelease.chart("portolan-agent"),
+                                                "--namespace=portolan-system",
+                                                "--values=" + values),
+                                        Stream.of(options))
+                                .toArray(String[]::new))
+                .success();
+    }
+
+    private static void awaitRollout(LabKubectl member) {
+        eventually(() ->
+                member.in("portolan-system")
+                        .run("rollout", "status", "deployment/portolan-gateway", "--timeout=20s"));
+        awaitTwoReplicas(member);
     }
 
     private String logsOf(String member, String application, String since) {

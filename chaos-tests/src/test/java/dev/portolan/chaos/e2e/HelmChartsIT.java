@@ -188,7 +188,16 @@ class HelmChartsIT {
                         "--namespace=portolan-system",
                         "--values=" + values)
                 .success();
-
+        assertThat(
+                        lab.member("gamma")
+                                .in("portolan-system")
+                                .run(
+                                        "get",
+                                        "deployments",
+                                        "-l",
+                                        "app.kubernetes.io/managed-by=Helm"))
+                .as("an upgrade reaches all pods")
+                .contains("portolan-agent", "portolan-standby-dns");
         release.control()
                 .apply(
                         Files.readString(LabFederation.ROOT.resolve("deploy/examples/web.yaml"))

@@ -16,8 +16,9 @@ import java.util.Optional;
  * as {@link MemberManifests}. If Helm has installed them, a join leaves them to Helm.
  *
  * @param volumes true if the member has the volume agent
+ * @param gatewayImage the image of HAProxy; empty if the member has no managed gateway
  */
-record AgentChart(MemberInstallation installation, boolean volumes) {
+record AgentChart(MemberInstallation installation, boolean volumes, Optional<String> gatewayImage) {
     /** Returns the values of the release in a cluster; empty if Helm does not manage its agent. */
     static Optional<AgentChart> findIn(ClusterClient cluster) {
         return cluster.get(MemberInstallation.KEY)
@@ -26,7 +27,9 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
                 .map(configMap ->
                         new AgentChart(
                                 MemberInstallation.read(configMap),
-                                cluster.get(MemberManifests.VOLUME_AGENT).isPresent()));
+                                cluster.get(MemberManifests.VOLUME_AGENT).isPresent(),
+                                cluster.get(MemberManifests.GATEWAY)
+                                        .map(MemberManifests::gatewayImage)));
     }
 
     Document values() {
@@ -44,7 +47,9 @@ record AgentChart(MemberInstallation installation, boolean volumes) {
                 .put("operators", installation.operators())
                 .put("volumes", volumes)
                 .put("kubeletDir", installation.kubeletDirectory())
-                .put("watchdogDevice", installation.watchdogDevice());
+                .put("watchdogDevice", installation.watchdogDevice())
+                .put("gateway", gatewayImage.isPresent())
+                .put("gatewayImage", gatewayImage.orElse(JoinOptions.DEFAULT_GATEWAY_IMAGE));
         return Document.wrap(root);
     }
 

@@ -39,12 +39,14 @@ final class JoinPlanner {
      *
      * @param server the API server in the member's kubeconfig
      * @param installed the result of an earlier, possibly interrupted join
+     * @param release the Helm release that manages the agent
      */
     record ObservedState(
             String clusterId,
             String server,
             NodeTopology nodes,
             Optional<MemberInstallation> installed,
+            Optional<AgentChart> release,
             String federation,
             List<MemberCluster> members) {}
 
@@ -196,10 +198,17 @@ final class JoinPlanner {
         return options.volumes.equals(Optional.of(false));
     }
 
-    /** Returns the managed gateway that the member gets, or keeps from an earlier join. */
+    /**
+     * Returns the managed gateway that the member gets, or keeps from its Helm release or an
+     * earlier join.
+     */
     Optional<ManagedGateway> managedGateway() {
         Optional<ManagedGateway> stored = storedGateway();
-        if (!options.gateway.map(MANAGED::equals).orElse(stored.isPresent())) {
+        Optional<String> keptImage =
+                observed.release()
+                        .map(AgentChart::gatewayImage)
+                        .orElse(stored.map(ManagedGateway::image));
+        if (!options.gateway.map(MANAGED::equals).orElse(keptImage.isPresent())) {
             if (options.gatewayImage.isPresent() || options.gatewayAddress.isPresent()) {
                 throw new ClientException(
                         "--gateway-image and --gateway-address need --gateway managed");
@@ -210,7 +219,7 @@ final class JoinPlanner {
             return Optional.of(
                     new ManagedGateway(
                             options.gatewayImage
-                                    .or(() -> stored.map(ManagedGateway::image))
+                                    .or(() -> keptImage)
                                     .filter(image -> !image.isEmpty())
                                     .orElse(JoinOptions.DEFAULT_GATEWAY_IMAGE),
                             options.gatewayAddress

@@ -14,6 +14,7 @@ import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.members.pull.AgentIdentity;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.object.SecretData;
 import dev.portolan.model.resource.Document;
@@ -42,6 +43,7 @@ public final class MemberJoin {
     private final MemberRegistry registry;
     private final ClusterClient cluster;
 
+    private final Optional<AgentChart> release;
     private final JoinPlanner planner;
     private final MemberInstallation installation;
     private final Document member;
@@ -74,12 +76,22 @@ public final class MemberJoin {
         MemberVersion.requireSupported(
                 cluster.server(),
                 cluster.connection().api().get("version").body().text("gitVersion"));
+        release = AgentChart.findIn(cluster);
+        if (release.isPresent()
+                && cluster.get(MemberManifests.GATEWAY).isEmpty()
+                && cluster.get(MemberManifests.GATEWAY_DNS).isPresent()) {
+            // The join would conclude that the release has no gateway, and remove the rest of it.
+            throw new ClientException(
+                    "the gateway of the Helm release lacks its Deployment; restore it with `helm"
+                            + " upgrade`, and join again");
+        }
         var observed =
                 new JoinPlanner.ObservedState(
                         clusterId,
                         cluster.server(),
                         NodeTopology.of(cluster.list(ResourceType.NODES)),
                         MemberInstallation.findIn(cluster),
+                        release,
                         registry.federationUid(),
                         registry.members());
         planner = new JoinPlanner(cluster.connection().member(), options, observed);
@@ -120,7 +132,10 @@ public final class MemberJoin {
     }
 
     private AgentChart chart() {
-        return new AgentChart(installation, planner.replicatesVolumes());
+        return new AgentChart(
+                installation,
+                planner.replicatesVolumes(),
+                planner.managedGateway().map(ManagedGateway::image));
     }
 
     /** Returns the MemberCluster as YAML, with the step that provides credentials as a comment. */
@@ -148,7 +163,6 @@ public final class MemberJoin {
      * @throws ClientException on timeout; the message says what is still pending
      */
     public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
-        Optional<AgentChart> release = AgentChart.findIn(cluster);
         release.ifPresent(installed -> installed.requireSameAs(chart()));
         progress.accept(
                 "found %s: region %s, zones %s, networks %s"
@@ -165,20 +179,16 @@ public final class MemberJoin {
             cluster.delete(
                     new ResourceKey(ResourceType.SERVICE_ACCOUNTS, Namespace.SYSTEM, "portolan"));
         }
+        boolean hasGateway = planner.managedGateway().isPresent();
+        if (hasGateway) {
+            deleteFormerRoutes();
+        }
         if (release.isPresent()) {
-            progress.accept("left the agent and its RBAC rules to Helm");
+            progress.accept("left the release's objects to Helm");
         } else {
             install(progress);
         }
-
-        boolean hasGateway = planner.managedGateway().isPresent();
-        boolean forwardsDns = false;
-        if (hasGateway) {
-            installGateway(progress);
-        } else {
-            applyBesideAgent(standbyDnsObjects());
-            forwardsDns = forwardDns(progress);
-        }
+        boolean forwardsDns = !hasGateway && forwardDns(progress);
         switch (installation.mode()) {
             case Push -> storeToken();
             case Pull -> installJoinToken();
@@ -271,8 +281,7 @@ public final class MemberJoin {
     }
 
     /**
-     * Applies objects whose pods pull the agent's image, with the pull secrets that its chart has
-     * set.
+     * Applies objects whose pods pull the agent's image, with the pull secrets of its Deployment.
      */
     private void applyBesideAgent(List<Document> objects) {
         List<JsonNode> secrets =
@@ -298,7 +307,7 @@ public final class MemberJoin {
     /**
      * Deletes the routes of a former federation, whose ports this one will give to other services.
      */
-    private void installGateway(Consumer<String> progress) {
+    private void deleteFormerRoutes() {
         Stream.of(ResourceType.SERVICES, ResourceType.ENDPOINT_SLICES, ResourceType.CONFIG_MAPS)
                 .flatMap(type ->
                         cluster
@@ -313,8 +322,6 @@ public final class MemberJoin {
                                 route, new FederationUid(installation.federation())))
                 .map(ClusterClient::keyOf)
                 .forEach(cluster::delete);
-        applyBesideAgent(gatewayObjects());
-        progress.accept("installed the gateway");
     }
 
     /** Returns false if nothing is left, which the first object shows because it goes last. */
@@ -328,14 +335,18 @@ public final class MemberJoin {
     }
 
     private void removeGateway(Consumer<String> progress) {
-        if (remove(MemberManifests.gateway())) {
-            cluster.get(AgentObjects.REPORT)
-                    .ifPresent(_ ->
-                            cluster.patch(
-                                    AgentObjects.REPORT,
-                                    patch ->
-                                            patch.withObject("/data")
-                                                    .putNull(AgentObjects.GATEWAY_KEY)));
+        boolean existed = remove(MemberManifests.gateway());
+        // Helm leaves the report of a gateway that it has removed.
+        boolean hasReport =
+                cluster.get(AgentObjects.REPORT)
+                        .filter(report -> report.has("data", AgentObjects.GATEWAY_KEY))
+                        .isPresent();
+        if (hasReport) {
+            cluster.patch(
+                    AgentObjects.REPORT,
+                    patch -> patch.withObject("/data").putNull(AgentObjects.GATEWAY_KEY));
+        }
+        if (existed || hasReport) {
             progress.accept(
                     "removed the gateway and its resolver; the cluster DNS must now forward"
                             + " clusterset.local to "
@@ -357,6 +368,9 @@ public final class MemberJoin {
             MemberManifests.operators()
                     .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
         }
+        applyBesideAgent(standbyDnsObjects());
+        applyBesideAgent(gatewayObjects());
+        planner.managedGateway().ifPresent(_ -> progress.accept("installed the gateway"));
     }
 
     private void removeVolumeAgent(Consumer<String> progress) throws InterruptedException {

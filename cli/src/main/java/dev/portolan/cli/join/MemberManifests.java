@@ -45,6 +45,8 @@ public final class MemberManifests {
     static final ResourceKey STANDBY_DNS_SERVICE =
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, STANDBY_DNS.name());
 
+    private static final String HAPROXY_CONTAINER = "/spec/template/spec/containers/1";
+
     private MemberManifests() {}
 
     /**
@@ -123,11 +125,16 @@ public final class MemberManifests {
                         object.kind().equals("Deployment")
                                 ? withContainer(object, installation, List.of())
                                         .edit(root ->
-                                                root.withObject("/spec/template/spec/containers/1")
+                                                root.withObject(HAPROXY_CONTAINER)
                                                         .put("image", settings.image()))
                                 : object)
                 .map(MemberManifests::labelled)
                 .toList();
+    }
+
+    /** Returns the image of HAProxy in the gateway's Deployment. */
+    static String gatewayImage(Document deployment) {
+        return deployment.node().at(HAPROXY_CONTAINER).path("image").asText();
     }
 
     /** Returns the objects of the resolver that stands in for the control nodes, in apply order. */

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.api.schema.MemberCrds;
 import dev.portolan.api.version.PortolanVersion;
 import dev.portolan.cli.client.KubectlApply;
+import dev.portolan.members.agent.LocalResolver;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.ManagedGateway;
 import dev.portolan.model.fixture.HelmChart;
 import dev.portolan.model.resource.Document;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -39,12 +43,20 @@ class AgentChartIT {
         if (!Boolean.getBoolean("portolan.update")) {
             return;
         }
-        for (String name : List.of("access.yaml", "agent.yaml", "operators.yaml", "volumes.yaml")) {
+        for (String name :
+                List.of(
+                        "access.yaml",
+                        "agent.yaml",
+                        "gateway.yaml",
+                        "operators.yaml",
+                        "standby-dns.yaml",
+                        "volumes.yaml")) {
 
             String source =
                     Files.readString(Path.of("src/main/resources/dev/portolan/cli/join", name));
             write("generated/" + name, "# " + NOTICE + "\n" + source);
         }
+        write("generated/Corefile", LocalResolver.COREFILE);
         write(
                 "generated/volume-crds.yaml",
                 new ManifestYaml(NOTICE, MemberCrds.volumeDefinitions()).text());
@@ -52,8 +64,14 @@ class AgentChartIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"Push, false", "Pull, false", "Push, true", "Pull, true"})
-    void rendersTheObjectsThatJoinApplies(ConnectionMode mode, boolean volumes) {
+    @CsvSource({
+        "Push, false,",
+        "Pull, false, mirror/haproxy:3",
+        "Push, true, haproxy:2.6",
+        "Pull, true,"
+    })
+    void rendersTheObjectsThatJoinApplies(
+            ConnectionMode mode, boolean volumes, @Nullable String gatewayImage) {
         MemberInstallation installation = installation(mode, volumes);
         List<Document> applied = new ArrayList<>(MemberManifests.shared());
         applied.removeIf(object -> object.kind().equals("Namespace")); // from --create-namespace
@@ -61,8 +79,21 @@ class AgentChartIT {
         if (volumes) {
             applied.addAll(MemberManifests.volumeAgent(installation));
         }
+        if (gatewayImage != null) {
+            applied.addAll(
+                    MemberManifests.gateway(installation, new ManagedGateway(gatewayImage, "")));
+        } else if (installation.chosenResolvers().isEmpty()) {
+            applied.addAll(MemberManifests.standbyDns(installation));
+        }
         String values =
-                new ManifestYaml("", List.of(new AgentChart(installation, volumes).values()))
+                new ManifestYaml(
+                                "",
+                                List.of(
+                                        new AgentChart(
+                                                        installation,
+                                                        volumes,
+                                                        Optional.ofNullable(gatewayImage))
+                                                .values()))
                         .text();
 
         chart("portolan-system").lint(values);
@@ -82,19 +113,21 @@ class AgentChartIT {
                         chart("portolan-system")
                                 .template(
                                         "{member: a, federation: f, controlNodes:"
-                                                + " ['https://c:8443']}"))
-                .contains("image: " + JoinOptions.DEFAULT_IMAGE);
+                                                + " ['https://c:8443'], gateway: true}"))
+                .contains(
+                        "image: " + JoinOptions.DEFAULT_IMAGE,
+                        "image: " + JoinOptions.DEFAULT_GATEWAY_IMAGE);
     }
 
     @Test
-    void bothAgentsGetThePullSecrets() {
+    void allPodsGetThePullSecrets() {
         String values =
                 "{member: a, federation: f, controlNodes: ['https://c:8443'], volumes: true,"
                         + " pullSecrets: [one, two]}";
 
         assertThat(KubectlApply.read("chart", chart("portolan-system").template(values)))
                 .filteredOn(object -> object.kind().matches("Deployment|DaemonSet"))
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(workload ->
                         assertThat(
                                         workload.at("spec", "template", "spec", "imagePullSecrets")
@@ -116,13 +149,17 @@ class AgentChartIT {
 
     @Test
     void joinNamesTheValuesThatDifferFromTheRelease() {
-        var release = new AgentChart(installation(ConnectionMode.Push, false), false);
+        var release =
+                new AgentChart(installation(ConnectionMode.Push, false), false, Optional.empty());
 
         release.requireSameAs(release);
         assertThatThrownBy(() ->
                         release.requireSameAs(
-                                new AgentChart(installation(ConnectionMode.Pull, false), true)))
-                .hasMessageContaining("other values for mode, volumes.");
+                                new AgentChart(
+                                        installation(ConnectionMode.Pull, false),
+                                        true,
+                                        Optional.of(JoinOptions.DEFAULT_GATEWAY_IMAGE))))
+                .hasMessageContaining("other values for mode, volumes, gateway.");
     }
 
     private static HelmChart chart(String namespace) {

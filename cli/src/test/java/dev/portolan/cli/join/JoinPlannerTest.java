@@ -51,6 +51,7 @@ class JoinPlannerTest {
 
     private final List<MemberCluster> members = new ArrayList<>();
     private Optional<MemberInstallation> installed = Optional.empty();
+    private Optional<AgentChart> release = Optional.empty();
 
     @Test
     void readsLocationAndNetworksFromTheNodes() {
@@ -182,6 +183,18 @@ class JoinPlannerTest {
                 .hasMessageContaining("need --gateway managed");
     }
 
+    @Test
+    void followsTheGatewayOfAHelmRelease() {
+        addMember("fra", "id", "managedGateway: {image: mine, address: 'lb.example.org:443'}");
+        MemberInstallation agent = plan().installation(CONTROL);
+
+        release = Optional.of(new AgentChart(agent, false, Optional.of("upgraded")));
+        assertThat(plan().managedGateway())
+                .contains(new ManagedGateway("upgraded", "lb.example.org:443"));
+        release = Optional.of(new AgentChart(agent, false, Optional.empty()));
+        assertThat(plan().managedGateway()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -217,6 +230,6 @@ class JoinPlannerTest {
                 NAME,
                 CommandLine.populateCommand(new JoinOptions(), options),
                 new JoinPlanner.ObservedState(
-                        "id", "https://10.0.0.5:6443", NODES, installed, "ours", members));
+                        "id", "https://10.0.0.5:6443", NODES, installed, release, "ours", members));
     }
 }
