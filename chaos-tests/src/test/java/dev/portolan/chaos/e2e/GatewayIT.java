@@ -159,6 +159,28 @@ class GatewayIT {
     }
 
     @Test
+    void aServiceWithoutReadyPodsRefusesConnections() {
+        String export = EXPORT.formatted("idle", "");
+        beta.apply(export);
+        eventually(() -> assertThat(calls(alpha, "idle", 3)).containsOnly("beta"));
+
+        beta.apply(export.replace("{app: web}", "{app: none}"));
+        for (LabKubectl member : List.of(alpha, beta, gamma)) {
+            eventually(() ->
+                    assertThat(
+                                    member.exec(
+                                            "web-0",
+                                            "timeout 3 wget -qO- idle"
+                                                    + DOMAIN
+                                                    + ":8080 2>&1; true"))
+                            .contains("Connection refused"));
+        }
+
+        beta.apply(export);
+        eventually(() -> assertThat(calls(alpha, "idle", 3)).containsOnly("beta"));
+    }
+
+    @Test
     void postgresReplicatesBetweenMembersByAPodsName() {
         for (String member : List.of("alpha", "beta")) {
             federation.loadImage(member, "scripts/postgres-image");

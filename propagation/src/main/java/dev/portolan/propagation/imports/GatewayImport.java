@@ -44,8 +44,8 @@ final class GatewayImport {
     private static final int BYTES_PER_ENTRY = 256;
 
     /**
-     * A port name that the gateway's pods lack, so that they become no endpoints of a UDP or SCTP
-     * port.
+     * A port name that the gateway's pods lack, so that they become no endpoints of a port. That is
+     * for UDP and SCTP, and for a route without targets, whose calls kube-proxy then refuses.
      */
     private static final String NO_PORT = "none";
 
@@ -270,7 +270,6 @@ final class GatewayImport {
         boolean nearest =
                 EndpointTopology.ZONE_AWARE.contains(
                         service.resolution().traffic().trafficDistribution());
-        boolean sticky = service.resolution().sessionAffinitySeconds().isPresent();
         List<ObjectNode> entries = new ArrayList<>();
         targetsByPort.forEach((port, targets) -> {
             String id = idOf(destination, port);
@@ -281,8 +280,14 @@ final class GatewayImport {
                             ImportNames.routeKey(ResourceType.SERVICES, destination));
             isIncomplete |= allocated.isEmpty();
             allocated.ifPresent(number -> {
-                outbound.add(new ServiceRoutes.Outbound(id, number, nearest, sticky, targets));
-                entries.add(Json.tree(new ServicePort(id, "TCP", port)).put("targetPort", number));
+                ObjectNode entry = Json.tree(new ServicePort(id, "TCP", port));
+                if (targets.isEmpty()) {
+                    entries.add(entry.put("targetPort", NO_PORT));
+                } else {
+                    outbound.add(
+                            new ServiceRoutes.Outbound(id, number, nearest, isSticky(), targets));
+                    entries.add(entry.put("targetPort", number));
+                }
             });
         });
         otherPorts()
@@ -324,6 +329,10 @@ final class GatewayImport {
         return service.resolution().ports().stream()
                 .filter(port -> !service.headless() && !isTcp(port) && port.hasValidNumber())
                 .toList();
+    }
+
+    private boolean isSticky() {
+        return service.resolution().sessionAffinitySeconds().isPresent();
     }
 
     private boolean isLocal(MemberService.Spec exporter) {

@@ -85,6 +85,20 @@ class GatewayImportTest {
     }
 
     @Test
+    void aPortWithoutReadyPodsHasNoEndpointsSoThatKubeProxyRefusesItsCalls() {
+        settle(LON, fleet.addExporter("dublin", 0).mergedExports());
+
+        assertThat(
+                        all(ResourceType.SERVICES)
+                                .getFirst()
+                                .at("spec", "ports")
+                                .at("/0/targetPort")
+                                .asText())
+                .isEqualTo("none");
+        assertThat(routes().outbound()).isEmpty();
+    }
+
+    @Test
     void aNewLeaderKeepsThePortsAndSharesNone() {
         fleet.addExporter("dublin", 1);
         settle(LON, fleet.mergedExports());
@@ -126,7 +140,7 @@ class GatewayImportTest {
 
         settle(LON, fleet.mergedExports());
 
-        assertThat(routes().outbound().getFirst().targets()).isEmpty();
+        assertThat(routes().outbound()).isEmpty();
         assertThat(ready()).contains("NotAllowed", "does not name lon");
     }
 
