@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,7 @@ class GatewayIT {
               containers:
                 - name: main
                   image: busybox:1
-                  command: [sh, -c, "echo %2$s >/tmp/index.html; httpd -h /tmp -p 8080; exec nc -ll -p 7000 -e cat"]
+                  command: [sh, -c, "echo %2$s >/tmp/index.html; echo %1$s >/tmp/name; httpd -h /tmp -p 8080; exec nc -ll -p 7000 -e cat"]
             ---
             """;
     private static final String EXPORT =
@@ -178,6 +179,31 @@ class GatewayIT {
 
         beta.apply(export);
         eventually(() -> assertThat(calls(alpha, "idle", 3)).containsOnly("beta"));
+    }
+
+    @Test
+    void aClientWithAffinityKeepsItsPodThroughBothReplicasAndWithoutTheControlCluster() {
+        List<String> pods = List.of("web-0", "web-1", "web-2");
+        pods.forEach(pod -> beta.run("label", "--overwrite", "pod/" + pod, "sticky=yes"));
+        beta.apply(
+                EXPORT.formatted("sticky", "sessionAffinity: ClientIP,")
+                        .replace("{app: web}", "{sticky: 'yes'}"));
+        for (LabKubectl member : List.of(alpha, beta, gamma)) {
+            eventually(() -> assertThat(stickyPods(member)).singleElement().isIn(pods));
+        }
+        Set<String> first = stickyPods(alpha);
+        beta.in("portolan-system").run("rollout", "restart", "deployment/portolan-gateway");
+        awaitRollout(beta);
+        eventually(() -> assertThat(stickyPods(alpha)).as("through new replicas").isEqualTo(first));
+
+        federation.lab("stop", "control-1");
+        try {
+            first.forEach(pod -> beta.run("label", "pod/" + pod, "sticky-"));
+            eventually(
+                    () -> assertThat(stickyPods(alpha)).singleElement().isIn(pods).isNotIn(first));
+        } finally {
+            federation.lab("start", "control-1");
+        }
     }
 
     @Test
@@ -588,6 +614,19 @@ class GatewayIT {
                                         Stream.of(options))
                                 .toArray(String[]::new))
                 .success();
+    }
+
+    private static Set<String> stickyPods(LabKubectl member) {
+        return Set.copyOf(
+                member.exec(
+                                "web-0",
+                                "for i in $(seq 20); do timeout 3 wget -qO- sticky"
+                                        + DOMAIN
+                                        + ":8080/name || echo "
+                                        + FAILED
+                                        + "; done")
+                        .lines()
+                        .toList());
     }
 
     private static void awaitRollout(LabKubectl member) {

@@ -3,6 +3,7 @@ package dev.portolan.discovery.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.model.gateway.GatewayPeers;
+import dev.portolan.model.gateway.ServiceRoutes;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.service.TrafficSettings;
 
@@ -80,7 +81,9 @@ public final class HaproxyConfig {
               acl health var(sess.id) -m str health
               set member ssl_c_s_dn(CN),regsub(^,identity/),<lookup>
               require member
-              set id ssl_fc_sni,field(1,.),field(1,/)
+              set label ssl_fc_sni,field(1,.),field(1,/)
+              set id var(sess.label),field(1,-)
+              set slot var(sess.label),field(2,-)
               tcp-request content accept if health
               tcp-request content track-sc1 var(sess.member),concat(/)
               tcp-request content reject if { sc1_conn_cur gt 6144 }
@@ -89,14 +92,14 @@ public final class HaproxyConfig {
               require address
               tcp-request content track-sc0 var(sess.address),field(3,/)
               tcp-request content reject if { sc0_conn_cur gt 4096 }
-              tcp-request content set-dst var(sess.address),field(1,/)
-              tcp-request content set-dst-port var(sess.address),field(2,/)
+            <destination>
               use_backend health if health
               default_backend direct
 
             frontend outbound
               bind <outbound>
               stick-table type string len 64 size 64k expire 1m store conn_cur
+              acl sticky var(sess.route),field(4,/) -m int 1
               acl serves var(sess.weight) -m int gt 0
               acl better var(sess.rank),sub(sess.best) -m int lt 0
               acl equal var(sess.rank),sub(sess.best) -m int eq 0
@@ -109,7 +112,10 @@ public final class HaproxyConfig {
               set caller src,map(<map>,_)
               set nearest var(sess.route),field(3,/)
               set seed rand
-              set seed src,crc32 if { var(sess.route),field(4,/) -m int 1 }
+              set seed src,crc32 if sticky
+              set slot var(sess.seed),mod(<slots>) if sticky
+              set label var(sess.route),field(1,/)
+              set label var(sess.label),concat(-,sess.slot) if sticky
               set best int(100000)
             """;
 
@@ -144,11 +150,18 @@ public final class HaproxyConfig {
               set index var(sess.seed),mod(sess.count)
               set address dst_port,concat(/,sess.member),concat(/_,sess.index),<lookup>
               require address
-              tcp-request content set-dst var(sess.address),field(1,/)
-              tcp-request content set-dst-port var(sess.address),field(2,/)
+            <destination>
               use_backend direct if direct
               use_backend peer-%[var(sess.member)] if { var(sess.best) -m int lt 10000 }
               use_backend unchecked-%[var(sess.member)]
+            """;
+
+    /** Calls the pod of the client's affinity slot if the map has one, and else the address. */
+    private static final String DESTINATION =
+            """
+              set address var(sess.address),field(1,/,2),concat(/_,sess.slot),<lookup>
+              tcp-request content set-dst var(sess.address),field(1,/)
+              tcp-request content set-dst-port var(sess.address),field(2,/)
             """;
 
     private static final String BACKENDS =
@@ -163,9 +176,8 @@ public final class HaproxyConfig {
             <servers>
             """;
 
-    /** HAProxy verifies the certificate against the server name that it sends. */
-    private static final String SERVER =
-            "<tls> sni var(sess.route),field(1,/),concat(.<domain>) tcp-ut 60s";
+    /** HAProxy verifies the certificate against the server name, {@code ROUTE[-SLOT].DOMAIN}. */
+    private static final String SERVER = "<tls> sni var(sess.label),concat(.<domain>) tcp-ut 60s";
 
     /**
      * The sockets of a gateway.
@@ -213,6 +225,7 @@ public final class HaproxyConfig {
         text.append(CHOICE);
         callable.forEach(peer -> text.append('\n').append(backends(peer, sockets)));
         return text.toString()
+                .replace("<destination>\n", DESTINATION)
                 .replaceAll("(?m)^  set (\\w+)", "  tcp-request content set-var(sess.$1)")
                 .replaceAll(
                         "(?m)^  require (\\w+)",
@@ -230,6 +243,7 @@ public final class HaproxyConfig {
                         "ssl crt %s ca-file %s verify required"
                                 .formatted(files.certificate(), files.authority()))
                 .replace("<unknown>", Integer.toString(RouteMap.UNKNOWN_DISTANCE))
+                .replace("<slots>", Integer.toString(ServiceRoutes.AFFINITY_SLOTS))
                 .replace("<lookup>", "map(<map>)")
                 .replace("<state>", files.state())
                 .replace("<map>", files.map());

@@ -1,5 +1,10 @@
 package dev.portolan.discovery.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.gateway.GatewayPeers;
 import dev.portolan.model.gateway.ServiceRoutes;
@@ -23,6 +28,7 @@ import java.util.stream.Stream;
  * PORT/MEMBER[/NAMESPACE]  PRIORITY/WEIGHT/ADDRESSES
  * PORT/MEMBER/_INDEX       IP/PORT
  * in/ROUTE[/MEMBER]        IP/PORT/NAMESPACE
+ * IP/PORT/_SLOT            IP/PORT
  * identity/IDENTITY        MEMBER
  * distance/MEMBER          0 to 999
  * POD_IP                   NAMESPACE
@@ -86,6 +92,35 @@ public final class RouteMap {
             keysFor("in/" + route.id(), route.members())
                     .forEach(key ->
                             put(key, route.address().host(), route.address().port(), namespace));
+        }
+        return this;
+    }
+
+    /**
+     * Gives each affinity slot of a Service's port to a pod, by rendezvous hashing (Thaler and
+     * Ravishankar, 1998). So all replicas agree, and a pod that comes or goes moves only its own
+     * slots.
+     */
+    public RouteMap addSlots(HostPort service, List<HostPort> pods) {
+        HashFunction hash = Hashing.farmHashFingerprint64();
+        long[] seeds =
+                pods.stream()
+                        .mapToLong(pod -> hash.hashString(pod.host(), UTF_8).asLong())
+                        .toArray();
+        for (int slot = 0; slot < ServiceRoutes.AFFINITY_SLOTS && !pods.isEmpty(); slot++) {
+            int best = 0;
+            long highest = Long.MIN_VALUE;
+            for (int i = 0; i < seeds.length; i++) {
+                long score = hash.hashLong(seeds[i] + slot).asLong();
+                if (score > highest) {
+                    highest = score;
+                    best = i;
+                }
+            }
+            put(
+                    service.host() + "/" + service.port() + "/_" + slot,
+                    pods.get(best).host(),
+                    pods.get(best).port());
         }
         return this;
     }

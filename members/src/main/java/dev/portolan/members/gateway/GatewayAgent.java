@@ -60,8 +60,8 @@ public final class GatewayAgent implements AutoCloseable {
     private final HaproxyApplier haproxy;
     private final MemberWatches watches;
 
-    /** Has a budget of its own, so that a flood of pods cannot displace the routes. */
-    private final MemberWatches podWatches;
+    /** Has a budget of its own, so that a flood of pods or slices cannot displace the routes. */
+    private final MemberWatches tenantWatches;
 
     private final Semaphore changes = new Semaphore(0);
     private final FailureLog configurationFailures = new FailureLog(LOG, "gateway-configuration");
@@ -79,14 +79,14 @@ public final class GatewayAgent implements AutoCloseable {
         this.connection = connection;
         this.haproxy = haproxy;
         watches = new MemberWatches(connection, new FleetCacheUsage());
-        podWatches = new MemberWatches(connection, new FleetCacheUsage());
+        tenantWatches = new MemberWatches(connection, new FleetCacheUsage());
     }
 
     /** Runs until the thread is interrupted. It survives failures of the API server. */
     public void run() throws InterruptedException {
         awaitDiscovery();
         while (true) {
-            Stream.of(watches, podWatches)
+            Stream.of(watches, tenantWatches)
                     .filter(caches -> caches.hasOverflowed() || caches.budget().shouldRelist())
                     .forEach(MemberWatches::close);
             watch(watches, ResourceType.SECRETS, Scope.only(GatewayObjects.SECRET));
@@ -140,7 +140,9 @@ public final class GatewayAgent implements AutoCloseable {
                                                     "the control cluster has not written "
                                                             + GatewayObjects.SECRET)));
             routes.update(snapshot.objects().getOrDefault(ResourceType.CONFIG_MAPS, Map.of()));
-            routes.updateCallers(callers());
+            Map<ResourceType, Map<ResourceKey, Document>> tenants = tenantObjects();
+            routes.updateCallers(tenants.getOrDefault(ResourceType.PODS, Map.of()));
+            routes.updateSlices(tenants.getOrDefault(ResourceType.ENDPOINT_SLICES, Map.of()));
             routes.updatePeers(new RouteMap().addPeers(secret.peers(), distances()));
             haproxy.apply(
                     new GatewaySecret(
@@ -150,7 +152,7 @@ public final class GatewayAgent implements AutoCloseable {
                     routes.entries());
             check(secret.peers());
             configurationFailures.succeeded();
-            return Stream.of(watches, podWatches)
+            return Stream.of(watches, tenantWatches)
                     .flatMap(caches -> caches.budget().truncatedNamespaces().stream())
                     .findFirst()
                     .map(namespace ->
@@ -165,21 +167,27 @@ public final class GatewayAgent implements AutoCloseable {
         }
     }
 
-    /** Returns the pods, which are watched only while a route needs their namespaces. */
-    private Map<ResourceKey, Document> callers() throws IOException {
-        if (!routes.restrictNamespaces()) {
-            podWatches.close();
+    /** Returns the pods and the EndpointSlices, which are watched only once a route needs them. */
+    private Map<ResourceType, Map<ResourceKey, Document>> tenantObjects() throws IOException {
+        if (!routes.restrictNamespaces() && !routes.needsSlices()) {
+            tenantWatches.close();
             return Map.of();
         }
-        watch(
-                podWatches,
-                ResourceType.PODS,
-                Scope.labelled(Map.of()).withReducer(GatewayAgent::addressesOf));
-        MemberSnapshot pods = podWatches.snapshot();
-        if (!pods.synced() && checks.isEmpty()) {
-            throw new IOException("the pods have not been listed yet");
+        Scope all = Scope.labelled(Map.of());
+        if (routes.restrictNamespaces()) {
+            watch(tenantWatches, ResourceType.PODS, all.withReducer(GatewayAgent::addressesOf));
         }
-        return pods.objects().getOrDefault(ResourceType.PODS, Map.of());
+        if (routes.needsSlices()) {
+            watch(
+                    tenantWatches,
+                    ResourceType.ENDPOINT_SLICES,
+                    all.withReducer(AffinitySlots::reduce));
+        }
+        MemberSnapshot snapshot = tenantWatches.snapshot();
+        if (!snapshot.synced() && checks.isEmpty()) {
+            throw new IOException("the pods or EndpointSlices have not been listed yet");
+        }
+        return snapshot.objects();
     }
 
     private static Optional<Document> addressesOf(Document pod) {
@@ -250,6 +258,6 @@ public final class GatewayAgent implements AutoCloseable {
     @Override
     public void close() {
         watches.close();
-        podWatches.close();
+        tenantWatches.close();
     }
 }

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceKey;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +24,18 @@ final class ParsedRoutes {
     /** Keeps the entries within the heap. */
     private static final int MAX_ENTRIES = 250_000;
 
-    private record Parsed(Map<String, String> entries, boolean restrictsNamespaces) {
-        static final Parsed NONE = new Parsed(Map.of(), false);
+    private record Parsed(ServiceRoutes routes, Map<String, String> entries) {
+        static final Parsed NONE =
+                new Parsed(new ServiceRoutes("", List.of(), List.of(), List.of()), Map.of());
+
+        long size() {
+            return entries.size()
+                    + (long) ServiceRoutes.AFFINITY_SLOTS * routes.stickyPorts().size();
+        }
     }
 
     private final MapEntries map = new MapEntries();
+    private final AffinitySlots slots = new AffinitySlots(map);
     private final Set<ResourceKey> restricted = new HashSet<>();
     private final Map<ResourceKey, Parsed> services = new TreeMap<>();
     private final Map<ResourceKey, String> problems = new TreeMap<>();
@@ -69,6 +77,11 @@ final class ParsedRoutes {
         lastPods = pods;
     }
 
+    /** Follows the EndpointSlices, as {@link AffinitySlots#reduce} leaves them. */
+    void updateSlices(Map<ResourceKey, Document> slices) {
+        slots.updateSlices(slices);
+    }
+
     void updatePeers(RouteMap peers) {
         map.replace(lastPeers, peers.entries());
         lastPeers = peers.entries();
@@ -81,6 +94,10 @@ final class ParsedRoutes {
 
     boolean restrictNamespaces() {
         return !restricted.isEmpty();
+    }
+
+    boolean needsSlices() {
+        return slots.needsSlices();
     }
 
     Optional<String> problem() {
@@ -96,7 +113,7 @@ final class ParsedRoutes {
 
     private void replace(ResourceKey key, Parsed service) {
         Parsed before = services.getOrDefault(key, Parsed.NONE);
-        long next = size + service.entries().size() - before.entries().size();
+        long next = size + service.size() - before.size();
         if (next > MAX_ENTRIES) {
             problems.put(key, key + " is not loaded, because the gateway is full; export less");
             return;
@@ -104,7 +121,11 @@ final class ParsedRoutes {
         size = next;
         map.replace(before.entries(), service.entries());
         services.compute(key, (_, _) -> service.equals(Parsed.NONE) ? null : service);
-        if (service.restrictsNamespaces()) {
+        if (!before.routes().service().equals(service.routes().service())) {
+            slots.updatePorts(before.routes().service(), List.of());
+        }
+        slots.updatePorts(service.routes().service(), service.routes().stickyPorts());
+        if (service.routes().restrictsNamespaces()) {
             restricted.add(key);
         } else {
             restricted.remove(key);
@@ -123,7 +144,6 @@ final class ParsedRoutes {
     private static Parsed parse(Document data) {
         ServiceRoutes routes =
                 Document.parse(data.text(GatewayObjects.ROUTES_KEY)).read(ServiceRoutes.class);
-        return new Parsed(
-                new RouteMap().addService(routes).entries(), routes.restrictsNamespaces());
+        return new Parsed(routes, new RouteMap().addService(routes).entries());
     }
 }

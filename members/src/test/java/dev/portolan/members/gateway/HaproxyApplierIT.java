@@ -149,6 +149,24 @@ class HaproxyApplierIT {
     }
 
     @Test
+    void aClientWithAffinityReachesThePodOfItsSlot() throws Exception {
+        beta.pods = List.of(gamma.address());
+        beta.apply();
+        assertThat(alpha.calls(3)).as("without affinity, the Service chooses").containsOnly("beta");
+
+        alpha.sticky = true;
+        alpha.apply();
+        assertThat(alpha.calls(3)).containsOnly("gamma");
+        assertThat(callBeta(Optional.of(alpha.identity), "web-256"))
+                .as("no such slot")
+                .isEqualTo("beta");
+
+        alpha.pods = List.of(beta.address());
+        alpha.route(alpha.direct(1));
+        assertThat(alpha.calls(3)).as("in the caller's own member").containsOnly("beta");
+    }
+
+    @Test
     void refusesEveryCallerThatIsNotAdmitted() throws Exception {
         assertThat(callBeta(Optional.of(alpha.identity), "web")).isEqualTo("beta");
         assertThat(callBeta(Optional.empty(), "web")).isEqualTo(REFUSED);
@@ -315,6 +333,7 @@ class HaproxyApplierIT {
         private TlsIdentity identity = first.signer();
         private List<Target> targets = List.of();
         private List<String> admitted = List.of();
+        private List<HostPort> pods = List.of();
         private boolean nearest;
         private boolean sticky;
 
@@ -365,9 +384,12 @@ class HaproxyApplierIT {
             return new Target(name, priority, weight, List.of(), List.of());
         }
 
+        HostPort address() {
+            return new HostPort(host, service.getLocalPort());
+        }
+
         Target direct(int weight) {
-            var address = new HostPort(host, service.getLocalPort());
-            return new Target(name, 0, weight, List.of(address, address), List.of());
+            return new Target(name, 0, weight, List.of(address(), address()), List.of());
         }
 
         void route(Target... all) throws IOException, InterruptedException {
@@ -383,11 +405,8 @@ class HaproxyApplierIT {
                             List.of(
                                     new Outbound(
                                             "web", sockets.firstRoute(), nearest, sticky, targets)),
-                            List.of(
-                                    new Inbound(
-                                            "web",
-                                            new HostPort(host, service.getLocalPort()),
-                                            admitted)));
+                            List.of(new Inbound("web", address(), admitted)),
+                            List.of());
             applier.apply(
                     new GatewaySecret(
                             view,
@@ -395,6 +414,7 @@ class HaproxyApplierIT {
                             Pem.encode(identity.chain()) + Pem.encode(identity.key())),
                     new RouteMap()
                             .addService(routes)
+                            .addSlots(address(), pods)
                             .addCaller(host, Namespace.of("shop"))
                             .addPeers(view, Map.of(beta.name, 200, gamma.name, 20))
                             .entries());

@@ -2,6 +2,9 @@ package dev.portolan.members.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+
+import dev.portolan.members.MemberTestManifests;
 import dev.portolan.model.gateway.ServiceRoutes;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.Document;
@@ -63,6 +66,62 @@ class ParsedRoutesTest {
         assertThat(routes.entries()).isEqualTo(Map.of("10.0.0.1", "shop"));
     }
 
+    @Test
+    void aPodThatGoesMovesOnlyItsOwnAffinitySlots() {
+        var service =
+                new ServiceRoutes(
+                        "shop/web",
+                        List.of(),
+                        List.of(),
+                        List.of(new ServiceRoutes.StickyPort(new HostPort("10.96.0.1", 80), "")));
+        routes.update(
+                Map.of(
+                        key("a"),
+                        Json.document(
+                                Map.of(GatewayObjects.ROUTES_KEY, Json.tree(service).toString()))));
+        routes.updateSlices(
+                Map.of(
+                        key("own"),
+                        slice("shop", "IPv4", true),
+                        key("names"),
+                        slice("shop", "FQDN", true)));
+        Map<String, String> before = routes.entries();
+        assertThat(before).hasSize(ServiceRoutes.AFFINITY_SLOTS).containsKey("10.96.0.1/80/_0");
+        for (String pod : List.of("10.0.0.1/8080", "10.0.0.2/8080", "10.0.0.3/8080")) {
+            assertThat(before.values()).filteredOn(pod::equals).hasSizeBetween(60, 110);
+        }
+
+        routes.updateSlices(
+                Map.of(
+                        key("own"),
+                        slice("shop", "IPv4", false),
+                        key("names"),
+                        slice("shop", "FQDN", true),
+                        key("foreign"),
+                        slice("other", "IPv4", true)));
+        assertThat(routes.entries())
+                .hasSameSizeAs(before)
+                .doesNotContainValue("10.0.0.3/8080")
+                .containsAllEntriesOf(
+                        Maps.filterValues(before, pod -> !pod.equals("10.0.0.3/8080")));
+
+        routes.update(Map.of());
+        assertThat(routes.entries()).isEmpty();
+        assertThat(routes.needsSlices()).isFalse();
+    }
+
+    private static Document slice(String namespace, String type, boolean thirdIsReady) {
+        return AffinitySlots.reduce(
+                        MemberTestManifests.json(
+"""
+{'metadata': {'namespace': '%s', 'labels': {'kubernetes.io/service-name': 'web'}}, 'addressType': '%s',
+ 'ports': [{'name': '', 'protocol': 'TCP', 'port': 8080}, {'name': 'other', 'protocol': 'TCP', 'port': 9}],
+ 'endpoints': [{'addresses': ['10.0.0.1']}, {'addresses': ['10.0.0.2']}, {'addresses': ['10.0.0.3'], 'conditions': {'ready': %s}}]}
+"""
+                                        .formatted(namespace, type, thirdIsReady)))
+                .orElseThrow();
+    }
+
     private static ResourceKey key(String name) {
         return new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, name);
     }
@@ -72,7 +131,8 @@ class ParsedRoutesTest {
                 new ServiceRoutes(
                         "shop/" + id,
                         List.of(),
-                        List.of(new ServiceRoutes.Inbound(id, new HostPort(host, 80), List.of())));
+                        List.of(new ServiceRoutes.Inbound(id, new HostPort(host, 80), List.of())),
+                        List.of());
         return Json.document(Map.of(GatewayObjects.ROUTES_KEY, Json.tree(service).toString()));
     }
 }

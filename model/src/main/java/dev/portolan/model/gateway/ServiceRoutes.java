@@ -1,5 +1,7 @@
 package dev.portolan.model.gateway;
 
+import com.google.common.net.InetAddresses;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
 
@@ -11,15 +13,23 @@ import java.util.List;
  *
  * @param service {@code NAMESPACE/NAME}
  */
-public record ServiceRoutes(String service, List<Outbound> outbound, List<Inbound> inbound) {
+public record ServiceRoutes(
+        String service,
+        List<Outbound> outbound,
+        List<Inbound> inbound,
+        List<StickyPort> stickyPorts) {
     /** The first of the ports on which a gateway takes calls from its own member. */
     public static final int FIRST_PORT = 16_384;
 
     public static final int PORTS = 8_192;
 
+    /** The number of groups into which session affinity hashes the clients. Each has one pod. */
+    public static final int AFFINITY_SLOTS = 256;
+
     public ServiceRoutes {
         outbound = List.copyOf(outbound);
         inbound = List.copyOf(inbound);
+        stickyPorts = List.copyOf(stickyPorts);
     }
 
     /**
@@ -68,6 +78,20 @@ public record ServiceRoutes(String service, List<Outbound> outbound, List<Inboun
         }
     }
 
+    /**
+     * A port of the member's own Service, for which the gateway chooses each client's pod.
+     *
+     * @param address the cluster IP and the port
+     * @param name the port's name in the EndpointSlices
+     */
+    public record StickyPort(HostPort address, String name) {
+        public StickyPort {
+            if (!InetAddresses.isInetAddress(address.host())) {
+                throw new IllegalArgumentException(address + " is no IP address");
+            }
+        }
+    }
+
     /** Returns true if a gateway needs to know the namespace of each caller. */
     public boolean restrictsNamespaces() {
         return outbound.stream()
@@ -76,8 +100,8 @@ public record ServiceRoutes(String service, List<Outbound> outbound, List<Inboun
     }
 
     /**
-     * Returns the number of routes, targets, addresses and callers, which bounds the entries in a
-     * gateway's map.
+     * Returns the number of routes, targets, addresses, callers and slots, which bounds the entries
+     * in a gateway's map.
      */
     public long countEntries() {
         return outbound.size()
@@ -86,6 +110,7 @@ public record ServiceRoutes(String service, List<Outbound> outbound, List<Inboun
                         .mapToLong(target ->
                                 1L + target.addresses().size() + target.namespaces().size())
                         .sum()
-                + inbound.stream().mapToLong(route -> 1L + route.members().size()).sum();
+                + inbound.stream().mapToLong(route -> 1L + route.members().size()).sum()
+                + (long) AFFINITY_SLOTS * stickyPorts.size();
     }
 }

@@ -56,6 +56,7 @@ final class GatewayImport {
     private final List<ServiceRoutes.Outbound> outbound = new ArrayList<>();
     private final List<ObjectNode> services = new ArrayList<>();
     private final Map<String, ServiceRoutes.Inbound> inbound = new TreeMap<>();
+    private final List<ServiceRoutes.StickyPort> stickyPorts = new ArrayList<>();
     private final Map<ClusterName, List<ServiceEndpoint>> proxiedPods = new HashMap<>();
 
     private Optional<ObjectNode> configMap = Optional.empty();
@@ -169,7 +170,12 @@ final class GatewayImport {
                 List<HostPort> addresses =
                         isPeer(exporter) ? List.of() : directAddresses(exporter, backing);
                 if (isLocal(exporter)) {
-                    addresses.forEach(address -> addInbound(name(), address, exporter));
+                    for (HostPort address : addresses) {
+                        addInbound(name(), address, exporter);
+                        if (isSticky()) {
+                            stickyPorts.add(new ServiceRoutes.StickyPort(address, backing.name()));
+                        }
+                    }
                 }
                 if (exporter.readyEndpoints() > 0 && (isPeer(exporter) || !addresses.isEmpty())) {
                     targets.add(
@@ -302,7 +308,8 @@ final class GatewayImport {
 
     /** Without its ConfigMap, a service keeps its addresses, and the gateway refuses its calls. */
     private void addConfigMap(long remainingBytes) {
-        var routes = new ServiceRoutes(name(), outbound, List.copyOf(inbound.values()));
+        var routes =
+                new ServiceRoutes(name(), outbound, List.copyOf(inbound.values()), stickyPorts);
         long needed = BYTES_PER_ENTRY * routes.countEntries();
         configMap =
                 Optional.of(routes)

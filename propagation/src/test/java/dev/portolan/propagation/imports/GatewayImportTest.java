@@ -99,6 +99,15 @@ class GatewayImportTest {
     }
 
     @Test
+    void theGatewayChoosesTheOwnPodsOfAServiceWithAffinity() {
+        settle(LON, fleet.addExporter("lon", 2, false, Optional.of(60), HTTP).mergedExports());
+
+        assertThat(routes().stickyPorts())
+                .containsExactly(
+                        new ServiceRoutes.StickyPort(new HostPort("10.40.0.1", 80), HTTP.name()));
+    }
+
+    @Test
     void aNewLeaderKeepsThePortsAndSharesNone() {
         fleet.addExporter("dublin", 1);
         settle(LON, fleet.mergedExports());
