@@ -160,6 +160,36 @@ class GatewayIT {
     }
 
     @Test
+    void aPodWithoutAHostNameHasTheSameNameInEveryMember() {
+        // The pods' subdomain names another Service, so they have no host names in this one.
+        beta.apply(EXPORT.formatted("unnamed", "clusterIP: None,"));
+        List<String> names =
+                Stream.of("web-0", "web-1", "web-2")
+                        .map(pod ->
+                                beta.field("pod/" + pod, "{.status.podIP}").replace('.', '-')
+                                        + ".beta.unnamed")
+                        .toList();
+
+        for (LabKubectl member : List.of(alpha, beta, gamma)) {
+            eventually(() ->
+                    assertThat(
+                                    member.exec(
+                                            "web-0",
+                                            "nslookup -type=srv _http._tcp.unnamed" + DOMAIN))
+                            .contains(names));
+            eventually(() ->
+                    assertThat(
+                                    member.exec(
+                                            "web-0",
+                                            "timeout 3 wget -qO- "
+                                                    + names.get(1)
+                                                    + DOMAIN
+                                                    + ":8080/name"))
+                            .isEqualTo("web-1"));
+        }
+    }
+
+    @Test
     void aServiceWithoutReadyPodsRefusesConnections() {
         String export = EXPORT.formatted("idle", "");
         beta.apply(export);

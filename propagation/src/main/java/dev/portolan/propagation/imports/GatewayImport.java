@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 
+import dev.portolan.discovery.service.ClusterEndpoint;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -246,6 +247,10 @@ final class GatewayImport {
                                 List.of(),
                                 exporter.allowedCallers().namespaces());
                 addDestination(name, Maps.toMap(numbers, _ -> List.of(target)));
+                // DNS would name a pod without a host name after its address here.
+                Optional<String> hostname =
+                        pod.hostname()
+                                .or(() -> Optional.of(ClusterEndpoint.labelOf(pod.address())));
                 importer
                         .allocatedService(ImportNames.routeKey(ResourceType.SERVICES, name))
                         .stream()
@@ -254,7 +259,7 @@ final class GatewayImport {
                                 proxied.add(
                                         new ServiceEndpoint(
                                                 ip,
-                                                pod.hostname(),
+                                                hostname,
                                                 pod.ready(),
                                                 "",
                                                 pod.zone(),

@@ -39,6 +39,7 @@ final class ExportFixture {
     private ExportedMetadata metadata = ExportedMetadata.NONE;
     private TrafficSettings traffic = TrafficSettings.DEFAULT;
     private boolean hasGateways = true;
+    private boolean hasHostnames = true;
     private AllowedCallers callers = AllowedCallers.ALL;
 
     /**
@@ -95,7 +96,9 @@ final class ExportFixture {
                         .mapToObj(i ->
                                 new ServiceEndpoint(
                                         "10." + cluster.length() + "." + i / 250 + "." + i % 250,
-                                        headless ? Optional.of("web-" + i) : Optional.empty(),
+                                        headless && hasHostnames
+                                                ? Optional.of("web-" + i)
+                                                : Optional.empty(),
                                         true,
                                         "node-" + i,
                                         "zone-a",
@@ -150,6 +153,12 @@ final class ExportFixture {
     /** Omits the gateway of the exporters that are added next. */
     ExportFixture withoutGateways() {
         hasGateways = false;
+        return this;
+    }
+
+    /** Omits the host names of the pods that are added next. */
+    ExportFixture withoutHostnames() {
+        hasHostnames = false;
         return this;
     }
 

@@ -144,6 +144,20 @@ class GatewayImportTest {
     }
 
     @Test
+    void aRemotePodWithoutAHostNameIsNamedAfterItsOwnAddress() {
+        settle(
+                LON,
+                fleet.withoutHostnames()
+                        .addExporter("dublin", 2, true, Optional.empty(), HTTP)
+                        .mergedExports());
+
+        assertThat(all(ResourceType.ENDPOINT_SLICES))
+                .flatMap(slice -> slice.items("endpoints"))
+                .map(pod -> pod.path("hostname").asText())
+                .containsExactly("10-6-0-0", "10-6-0-1");
+    }
+
+    @Test
     void aMemberThatIsNotAllowedGetsNoTargetAndTheReason() {
         fleet.withCallers(new AllowedCallers(List.of("home"), List.of())).addExporter("dublin", 1);
 
