@@ -190,6 +190,20 @@ class GatewayIT {
     }
 
     @Test
+    void anExporterBehindGatewaysHasAnEndpointSlice() {
+        eventually(() ->
+                assertThat(
+                                alpha.run(
+                                        "get",
+                                        "endpointslices",
+                                        "-l",
+                                        "multicluster.kubernetes.io/service-name=remote,multicluster.kubernetes.io/source-cluster=beta",
+                                        "-o=jsonpath={.items[*].endpoints[*].addresses[0]}"))
+                        .isNotEmpty()
+                        .isEqualTo(alpha.field("serviceimport/remote", "{.spec.ips[0]}")));
+    }
+
+    @Test
     void aServiceWithoutReadyPodsRefusesConnections() {
         String export = EXPORT.formatted("idle", "");
         beta.apply(export);

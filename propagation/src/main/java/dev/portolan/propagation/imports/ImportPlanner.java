@@ -344,6 +344,14 @@ public final class ImportPlanner {
                                 name.namespace(),
                                 ImportNames.serviceName(name.name()));
         List<ClusterName> peers = gateway.map(GatewayImport::peers).orElse(List.of());
+        List<String> importIps =
+                importer.allocatedService(addressKey)
+                        .map(DerivedService::importIps)
+                        .orElse(List.of());
+        for (ObjectNode slice : slices.buildForPeers(peers, importIps)) {
+            addOwner(slice, importer, name);
+            put(derived, ResourceType.ENDPOINT_SLICES, slice);
+        }
         var state =
                 new ImportState(
                         service,

@@ -93,6 +93,33 @@ final class ImportedSlices {
         return slices;
     }
 
+    /**
+     * Builds the slices of the exporters to which only the managed gateways lead. Each has the
+     * import's virtual IP as its endpoint, for programs that route by these slices.
+     */
+    List<ObjectNode> buildForPeers(List<ClusterName> peers, List<String> importIps) {
+        List<ServicePort> ports =
+                service.resolution().ports().stream().filter(GatewayImport::isTcp).toList();
+        List<ObjectNode> slices = new ArrayList<>();
+        for (MemberService.Spec exporter : service.exporters()) {
+            if (peers.contains(exporter.cluster()) && !isRoutable(exporter)) {
+                for (String ip : importIps) {
+                    ObjectNode slice =
+                            emptySlice(exporter.cluster(), TrafficSettings.familyOf(ip), 0);
+                    addEndpoint(
+                            slice,
+                            exporter.cluster(),
+                            new ServiceEndpoint(
+                                    ip, Optional.empty(), exporter.readyEndpoints() > 0),
+                            true);
+                    slice.set("ports", Json.array(slicePorts(ports, exporter, exporter.ports())));
+                    slices.add(slice);
+                }
+            }
+        }
+        return slices;
+    }
+
     private List<ObjectNode> buildSlices(
             MemberService.Spec exporter, String family, List<ServicePort> ports, boolean active) {
         Map<List<ServicePort>, List<ServiceEndpoint>> byPorts = new LinkedHashMap<>();

@@ -99,6 +99,20 @@ class GatewayImportTest {
     }
 
     @Test
+    void anExporterBehindGatewaysHasASliceWithTheVirtualIp() {
+        settle(LON, fleet.addExporter("dublin", 3).addExporter("home", 2).mergedExports());
+
+        assertThat(all(ResourceType.ENDPOINT_SLICES))
+                .singleElement()
+                .satisfies(slice -> {
+                    assertThat(slice.labels()).containsEntry(ImportNames.SOURCE_CLUSTER, "dublin");
+                    assertThat(slice.at("endpoints").at("/0/addresses/0").asText())
+                            .isEqualTo("10.96.0.1");
+                    assertThat(slice.at("ports").at("/0/port").asInt()).isEqualTo(80);
+                });
+    }
+
+    @Test
     void theGatewayChoosesTheOwnPodsOfAServiceWithAffinity() {
         settle(LON, fleet.addExporter("lon", 2, false, Optional.of(60), HTTP).mergedExports());
 
