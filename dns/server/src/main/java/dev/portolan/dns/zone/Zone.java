@@ -102,7 +102,7 @@ public final class Zone {
     public Zone withHistoryFrom(Zone previous) {
         return with(
                 timers.isNewerThan(previous.timers.serial())
-                        ? previous.history.append(ZoneChange.between(previous, this), size())
+                        ? previous.history.append(ZoneChange.between(previous, this), records)
                         : ZoneHistory.NONE);
     }
 

@@ -17,25 +17,42 @@ record ZoneHistory(List<ZoneChange> changes) {
     /**
      * Returns a copy with a change added, and with the oldest changes dropped to fit the limit.
      *
-     * @param maxRecords the number of records above which a full transfer is smaller
+     * @param zone the records of the new version; beyond their number or bytes, a full transfer is
+     *     smaller
      */
-    ZoneHistory append(ZoneChange change, int maxRecords) {
-        int size = change.size();
-        int first = changes.size();
-        while (first > 0 && size + changes.get(first - 1).size() <= maxRecords) {
-            size += changes.get(--first).size();
-        }
-        if (size > maxRecords) {
+    ZoneHistory append(ZoneChange change, List<ResourceRecord> zone) {
+        int records = zone.size() - change.size();
+        long bytes = bytesOf(zone) - bytesOf(change);
+        if (records < 0 || bytes < 0) {
             return NONE;
+        }
+        int first = changes.size();
+        while (first > 0) {
+            records -= changes.get(first - 1).size();
+            bytes -= bytesOf(changes.get(first - 1));
+            if (records < 0 || bytes < 0) {
+                break;
+            }
+            first--;
         }
         List<ZoneChange> retained = new ArrayList<>(changes.subList(first, changes.size()));
         retained.add(change);
         return new ZoneHistory(retained);
     }
 
+    private static long bytesOf(ZoneChange change) {
+        return change.oldSoa().retainedBytes()
+                + bytesOf(change.removed())
+                + bytesOf(change.added());
+    }
+
+    private static long bytesOf(List<ResourceRecord> records) {
+        return records.stream().mapToLong(ResourceRecord::retainedBytes).sum();
+    }
+
     /**
-     * Returns the IXFR records for all changes since a serial (RFC 1995 §4), or empty if it is not
-     * in the history.
+     * * Returns the IXFR records for all changes since a serial (RFC 1995 §4), or empty if it is
+     * not in the history.
      */
     Optional<List<ResourceRecord>> since(long serial) {
         for (int i = 0; i < changes.size(); i++) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +48,18 @@ class ZoneChangeTest {
     void dropsChangesLargerThanZone() throws IOException {
         assertThat(zone(2, 11, 12, 13, 14, 15, 16, 17, 18).withHistoryFrom(first()).changesSince(1))
                 .isEmpty();
+    }
+
+    @Test
+    void theHistoryHasNoMoreBytesThanTheZone() throws IOException {
+        List<ResourceRecord> large = new ArrayList<>(first().axfrRecords());
+        large.add(
+                ResourceRecord.txt(
+                        ORIGIN,
+                        1,
+                        Collections.nCopies(200, "x".repeat(255)).toArray(String[]::new)));
+
+        assertThat(second().withHistoryFrom(Zone.of(ORIGIN, large)).changesSince(1)).isEmpty();
     }
 
     @Test
