@@ -2,6 +2,7 @@ package dev.portolan.api.grpc;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.portolan.api.plugin.v1.Candidate;
 import dev.portolan.api.plugin.v1.JudgeRequest;
@@ -9,6 +10,7 @@ import dev.portolan.api.plugin.v1.JudgeResponse;
 import dev.portolan.api.plugin.v1.PlacementPluginGrpcClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.GrpcFrame;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PlacementPluginClient;
@@ -16,13 +18,16 @@ import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.Document;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SocketAddress;
-import io.vertx.grpc.client.GrpcClient;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -45,17 +51,16 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPluginClient.class);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-    /**
-     * Bounds a response, because it is stored in the Placement. The gRPC client also limits a
-     * message to 256 KiB.
-     */
+    private static final int MAX_RESPONSE_BYTES = 256 * 1024;
+
+    /** Bounds a response, because it is stored in the Placement. */
     private static final int MAX_CLUSTER_RESULTS = 2_000;
 
     /** Far longer than any call, so that none is cut off. */
     private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
     private final Vertx vertx = Vertx.vertx();
-    private final Cache<PlacementPlugin.Spec, GrpcClient> clients;
+    private final Cache<PlacementPlugin.Spec, HttpClient> clients;
 
     public GrpcPluginClient() {
         this(MAX_IDLE);
@@ -65,7 +70,7 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
         clients =
                 CacheBuilder.newBuilder()
                         .expireAfterAccess(maxIdle)
-                        .<PlacementPlugin.Spec, GrpcClient>removalListener(
+                        .<PlacementPlugin.Spec, HttpClient>removalListener(
                                 evicted -> Objects.requireNonNull(evicted.getValue()).close())
                         .build();
         vertx.setPeriodic(maxIdle.toMillis(), _ -> clients.cleanUp());
@@ -76,8 +81,11 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
             PlacementPlugin plugin, Document manifest, List<MemberCluster> clusters, Instant now) {
         try {
             JudgeResponse response =
-                    call(plugin, buildRequest(manifest, clusters))
-                            .get(plugin.spec().timeout().toMillis(), TimeUnit.MILLISECONDS);
+                    JudgeResponse.parseFrom(
+                            call(plugin, buildRequest(manifest, clusters))
+                                    .get(
+                                            plugin.spec().timeout().toMillis(),
+                                            TimeUnit.MILLISECONDS));
             if (response.getClustersCount() > MAX_CLUSTER_RESULTS) {
                 return failedResponse(
                         plugin,
@@ -100,7 +108,7 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
             return failedResponse(plugin, now, "no response within " + plugin.spec().timeout());
         } catch (ExecutionException e) {
             return failedResponse(plugin, now, String.valueOf(e.getCause()));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
             return failedResponse(plugin, now, "invalid response: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -108,36 +116,54 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
         }
     }
 
-    private java.util.concurrent.CompletableFuture<JudgeResponse> call(
-            PlacementPlugin plugin, JudgeRequest request) {
+    private CompletableFuture<byte[]> call(PlacementPlugin plugin, JudgeRequest request) {
         HostPort address = HostPort.parse(plugin.spec().address());
-        SocketAddress server = SocketAddress.inetSocketAddress(address.port(), address.host());
+        var options =
+                new RequestOptions()
+                        .setMethod(HttpMethod.POST)
+                        .setHost(address.host())
+                        .setPort(address.port())
+                        .setURI("/" + PlacementPluginGrpcClient.Judge.fullMethodName())
+                        .putHeader("content-type", "application/grpc")
+                        .putHeader("te", "trailers");
         return clients.asMap()
                 .computeIfAbsent(plugin.spec(), this::newClient)
-                .request(server, PlacementPluginGrpcClient.Judge)
+                .request(options)
                 .compose(call -> {
                     // Cancel calls that the plugin never answers, or they would stay open.
                     long timer =
                             vertx.setTimer(
                                     2 * plugin.spec().timeout().toMillis(), _ -> call.cancel());
-                    return call.send(request)
-                            .compose(response -> {
-                                if (response.encoding() == null
-                                        || response.encoding().equals("identity")) {
-                                    return response.last();
-                                }
-                                // Vert.x would inflate 256 KiB to 256 MiB.
-                                call.cancel();
-                                return Future.<JudgeResponse>failedFuture(
-                                        "compressed responses are not supported");
-                            })
+                    return call.send(Buffer.buffer(GrpcFrame.wrap(request.toByteArray())))
+                            .compose(GrpcPluginClient::read)
                             .onComplete(_ -> vertx.cancelTimer(timer));
                 })
                 .toCompletionStage()
                 .toCompletableFuture();
     }
 
-    private GrpcClient newClient(PlacementPlugin.Spec spec) {
+    private static Future<byte[]> read(HttpClientResponse response) {
+        Buffer body = Buffer.buffer();
+        Promise<Void> ended = Promise.promise();
+        response.end().onComplete(ended::tryComplete, ended::tryFail);
+        response.handler(data -> {
+            if (body.appendBuffer(data).length() > MAX_RESPONSE_BYTES) {
+                ended.tryFail("the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
+                response.handler(null).request().cancel();
+            }
+        });
+        return ended.future()
+                .map(_ ->
+                        GrpcFrame.unwrap(
+                                String.valueOf(
+                                        (response.trailers().isEmpty()
+                                                        ? response.headers()
+                                                        : response.trailers())
+                                                .get("grpc-status")),
+                                body.getBytes()));
+    }
+
+    private HttpClient newClient(PlacementPlugin.Spec spec) {
         HttpClientOptions options =
                 new HttpClientOptions()
                         .setProtocolVersion(HttpVersion.HTTP_2)
@@ -149,7 +175,7 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
         } else {
             options.setHttp2ClearTextUpgrade(false);
         }
-        return GrpcClient.client(vertx, options);
+        return vertx.createHttpClient(options);
     }
 
     private static JudgeRequest buildRequest(Document manifest, List<MemberCluster> clusters) {

@@ -13,6 +13,7 @@ import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.Document;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.grpc.server.GrpcServer;
 
@@ -86,6 +87,32 @@ final class GrpcPluginClientIT {
     void close() throws Exception {
         pluginClient.close();
         vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void abortsAnEndlessResponseThatClaimsToBeCompressed() throws Exception {
+        HttpServer endless =
+                TestGrpcClient.awaitResult(
+                        vertx.createHttpServer()
+                                .requestHandler(request ->
+                                        request.response()
+                                                .putHeader("content-type", "application/grpc")
+                                                .write(
+                                                        Buffer.buffer()
+                                                                .appendByte((byte) 1)
+                                                                .appendBytes(new byte[1 << 20])))
+                                .listen(0, "127.0.0.1"));
+        var spec =
+                new PlacementPlugin.Spec(
+                        "127.0.0.1:" + endless.actualPort(),
+                        Optional.empty(),
+                        Duration.ofSeconds(10));
+
+        assertThat(
+                        pluginClient
+                                .call(new PlacementPlugin("taste", spec), WEB, List.of(), NOW)
+                                .fault())
+                .contains("exceeds 262144 bytes");
     }
 
     @Test

@@ -2,24 +2,23 @@ package dev.portolan.dns.plugin.grpc;
 
 import dev.portolan.dns.upstream.UpstreamTls;
 import dev.portolan.dns.wire.DnsPacket;
+import dev.portolan.model.net.GrpcFrame;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
-import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientRequest;
-import io.vertx.grpc.client.GrpcClientResponse;
-import io.vertx.grpc.client.InvalidStatusException;
-import io.vertx.grpc.common.GrpcStatus;
-import io.vertx.grpc.common.ServiceName;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +40,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class DnsGrpcClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnsGrpcClient.class);
-    private static final ServiceName SERVICE = ServiceName.create(DnsPacket.SERVICE);
+    private static final String NOT_FOUND = "5";
     private static final int MAX_WAITING_CALLS = 4096;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -49,7 +48,7 @@ final class DnsGrpcClient implements AutoCloseable {
     private final int maxConnections;
     private volatile Optional<RunningClient> client = Optional.empty();
 
-    private record RunningClient(Vertx vertx, GrpcClient grpc) {}
+    private record RunningClient(Vertx vertx, HttpClient http) {}
 
     /**
      * Creates a client that is not yet started.
@@ -86,8 +85,7 @@ final class DnsGrpcClient implements AutoCloseable {
                 new PoolOptions()
                         .setHttp2MaxSize(maxConnections)
                         .setMaxWaitQueueSize(MAX_WAITING_CALLS);
-        GrpcClient grpc = GrpcClient.client(vertx, vertx.createHttpClient(options, pool));
-        client = Optional.of(new RunningClient(vertx, grpc));
+        client = Optional.of(new RunningClient(vertx, vertx.createHttpClient(options, pool)));
     }
 
     /**
@@ -99,15 +97,15 @@ final class DnsGrpcClient implements AutoCloseable {
     Optional<byte[]> exchange(SocketAddress upstream, byte[] message, Duration timeout)
             throws IOException {
         RunningClient running = client.orElseThrow(() -> new IOException("closed"));
-        var response = new CompletableFuture<Buffer>();
+        var response = new CompletableFuture<Optional<byte[]>>();
         running.vertx()
                 .runOnContext(_ ->
                         call(running, upstream, message, timeout)
                                 .onSuccess(response::complete)
                                 .onFailure(response::completeExceptionally));
         try {
-            Buffer packet = response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return Optional.of(DnsPacket.unwrap(packet.getBytes()));
+            Optional<byte[]> packet = response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return packet.isEmpty() ? packet : Optional.of(DnsPacket.unwrap(packet.get()));
         } catch (TimeoutException e) {
             throw new SocketTimeoutException("no answer within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
@@ -115,42 +113,53 @@ final class DnsGrpcClient implements AutoCloseable {
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNull(e.getCause());
-            if (cause instanceof InvalidStatusException status
-                    && status.actualStatus() == GrpcStatus.NOT_FOUND) {
-                return Optional.empty();
-            }
             throw new IOException(cause.toString(), cause);
         }
     }
 
-    private static Future<Buffer> call(
+    private static Future<Optional<byte[]>> call(
             RunningClient running, SocketAddress upstream, byte[] message, Duration timeout) {
-        return Future.succeededFuture(upstream)
-                .compose(running.grpc()::request)
+        long millis = Math.max(1, timeout.toMillis());
+        var target =
+                new RequestOptions()
+                        .setMethod(HttpMethod.POST)
+                        .setHost(upstream.host())
+                        .setPort(upstream.port())
+                        .setServer(upstream)
+                        .setURI("/" + DnsPacket.SERVICE + "/" + DnsPacket.METHOD)
+                        .putHeader("content-type", "application/grpc")
+                        .putHeader("te", "trailers")
+                        .putHeader("grpc-timeout", millis + "m");
+        return Future.succeededFuture(target)
+                .compose(running.http()::request)
                 .compose(request -> {
                     // Otherwise a silent upstream would keep the stream.
-                    long timer =
-                            running.vertx()
-                                    .setTimer(
-                                            Math.max(1, timeout.toMillis()), _ -> request.cancel());
-                    return request.serviceName(SERVICE)
-                            .methodName(DnsPacket.METHOD)
-                            .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                            .send(Buffer.buffer(DnsPacket.wrap(message)))
-                            .compose(response -> readUncompressed(request, response))
+                    long timer = running.vertx().setTimer(millis, _ -> request.cancel());
+                    return request.send(Buffer.buffer(GrpcFrame.wrap(DnsPacket.wrap(message))))
+                            .compose(DnsGrpcClient::read)
                             .onComplete(_ -> running.vertx().cancelTimer(timer));
                 });
     }
 
-    /** Vert.x would inflate a message to a thousand times its limit. */
-    private static Future<Buffer> readUncompressed(
-            GrpcClientRequest<Buffer, Buffer> request,
-            GrpcClientResponse<Buffer, Buffer> response) {
-        if (response.encoding() == null || response.encoding().equals("identity")) {
-            return response.last();
-        }
-        request.cancel();
-        return Future.failedFuture("compressed responses are not supported");
+    private static Future<Optional<byte[]>> read(HttpClientResponse response) {
+        Buffer packet = Buffer.buffer();
+        response.handler(data -> {
+            if (packet.appendBuffer(data).length() > GrpcFrame.PREFIX_BYTES + DnsPacket.MAX_BYTES) {
+                response.handler(null).request().cancel();
+            }
+        });
+        return response.end()
+                .map(_ -> {
+                    String status =
+                            String.valueOf(
+                                    (response.trailers().isEmpty()
+                                                    ? response.headers()
+                                                    : response.trailers())
+                                            .get("grpc-status"));
+                    return status.equals(NOT_FOUND)
+                            ? Optional.empty()
+                            : Optional.of(GrpcFrame.unwrap(status, packet.getBytes()));
+                });
     }
 
     /** Stops the event loop. Calls in flight fail. */
