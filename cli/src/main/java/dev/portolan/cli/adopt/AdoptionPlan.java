@@ -52,7 +52,7 @@ public record AdoptionPlan(
 
         /** Returns the API path of the object, which is the same in both clusters. */
         String path() {
-            return collectionPath() + "/" + template.name();
+            return "/" + resource.path(template.namespace().name(), template.name());
         }
 
         String collectionPath() {

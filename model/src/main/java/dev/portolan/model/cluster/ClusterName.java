@@ -3,20 +3,20 @@ package dev.portolan.model.cluster;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
+import dev.portolan.model.resource.LabelSyntax;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The name of a member cluster. It must be a DNS label (RFC 1123), because it appears in DNS names.
  */
 public record ClusterName(@JsonValue String value) implements Comparable<ClusterName> {
-    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     @JsonCreator
     public ClusterName {
-        if (!DNS_LABEL.matcher(value).matches()) {
+        if (!LabelSyntax.isDnsLabel(value)) {
             throw new IllegalArgumentException(
                     "\""
                             + value
@@ -27,7 +27,7 @@ public record ClusterName(@JsonValue String value) implements Comparable<Cluster
 
     /** Returns the name; empty if the text is not a DNS label. */
     public static Optional<ClusterName> tryParse(String text) {
-        return Optional.of(text).filter(DNS_LABEL.asMatchPredicate()).map(ClusterName::new);
+        return Optional.of(text).filter(LabelSyntax::isDnsLabel).map(ClusterName::new);
     }
 
     /**

@@ -19,6 +19,8 @@ public final class LabelSyntax {
     private static final Pattern VALUE =
             Pattern.compile("([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?");
 
+    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
     private LabelSyntax() {}
 
     /** Returns true for a valid key, such as {@code tier} or {@code example.com/tier}. */
@@ -31,5 +33,10 @@ public final class LabelSyntax {
 
     public static boolean isValue(String value) {
         return VALUE.matcher(value).matches();
+    }
+
+    /** Returns true for a DNS label in lower case (RFC 1123), such as the name of a namespace. */
+    public static boolean isDnsLabel(String text) {
+        return DNS_LABEL.matcher(text).matches();
     }
 }

@@ -37,11 +37,12 @@ public final class ImportNames {
 
     /**
      * Returns the name of the derived Service. It must be a DNS label, so a long name is truncated
-     * and ends in a hash.
+     * and ends in a hash. Only such names have the full length, so no other import can be named
+     * like one.
      */
     static String serviceName(String imported) {
         String name = PREFIX + imported;
-        if (name.length() <= MAX_SERVICE_NAME_LENGTH) {
+        if (name.length() < MAX_SERVICE_NAME_LENGTH) {
             return name;
         }
         String digest =

@@ -9,6 +9,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.LabelSyntax;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
@@ -102,7 +103,12 @@ final class ServiceReports {
         }
         imports.forEach(
                 (ref, ips) -> reports.computeIfAbsent(ref, _ -> importOnly(member, ref, ips)));
-        reports.keySet().removeIf(ref -> ref.namespace().isSystem());
+        // The names of derived objects and routes join these names with dots and slashes.
+        reports.keySet()
+                .removeIf(ref ->
+                        ref.namespace().isSystem()
+                                || !LabelSyntax.isDnsLabel(ref.namespace().name())
+                                || !LabelSyntax.isDnsLabel(ref.name()));
         return reports;
     }
 

@@ -185,6 +185,15 @@ class ServiceReportsTest {
     }
 
     @Test
+    void aServiceWhoseNameIsNoLabelIsNotReported() {
+        var forged = new ServiceRef(WEB.namespace(), "db/beta/db-0");
+        exports.put(forged, ExportSettings.NONE);
+        putService(forged.name(), "'ports': [{'port': 80}]", "");
+
+        assertThat(reports()).doesNotContainKey(forged);
+    }
+
+    @Test
     void boundsReportOfOversizedExport() {
         Document export =
                 Document.empty()
