@@ -2,10 +2,12 @@ package dev.portolan.api.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.api.schema.ValidationReport.Problem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.NewerField;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,21 +31,24 @@ public interface KindLookup {
 
     /** Returns the first value of an object that a client could not decode, with its path. */
     default Optional<String> typeError(ResourceType type, Document object) {
-        return byType(type).stream()
-                .flatMap(kind ->
-                        SchemaValidator.validateTypes(kind.schema(), object.node())
-                                .problems()
-                                .stream()
-                                // A sum of valid counts may exceed a CRD's bounds.
-                                .filter(problem ->
-                                        problem.cause()
-                                                        == ValidationReport.Cause
-                                                                .FieldValueTypeInvalid
-                                                || (kind.applied().isEmpty()
-                                                        && problem.cause()
-                                                                == ValidationReport.Cause
-                                                                        .FieldValueInvalid)))
-                .map(problem -> problem.field() + ": " + problem.message())
-                .findFirst();
+        return byType(type)
+                .flatMap(kind -> {
+                    List<Problem> problems =
+                            SchemaValidator.validateTypes(kind.schema(), object.node()).problems();
+                    return problems.stream()
+                            .filter(problem ->
+                                    problems.size() == SchemaValidator.MAX_PROBLEMS
+                                            || switch (problem.cause()) {
+                                                // The entries of a map that has too many are not
+                                                // checked.
+                                                case FieldValueTypeInvalid, FieldValueTooMany ->
+                                                        true;
+                                                // A sum of valid counts may exceed a CRD's bounds.
+                                                case FieldValueInvalid -> kind.applied().isEmpty();
+                                                default -> false;
+                                            })
+                            .map(problem -> problem.field() + ": " + problem.message())
+                            .findFirst();
+                });
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.members.view;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.quantity.DurationParser;
@@ -26,7 +28,7 @@ public final class UsageParser {
     static NodeUsage nodeMetrics(JsonNode item) {
         return new NodeUsage(
                 item.at("/metadata/name").asText(),
-                Instant.parse(item.path("timestamp").asText()),
+                time(item.path("timestamp").asText()),
                 quantities(item.path("usage")));
     }
 
@@ -38,7 +40,7 @@ public final class UsageParser {
         return new PodUsage(
                 Namespace.of(item.at("/metadata/namespace").asText()),
                 item.at("/metadata/name").asText(),
-                Instant.parse(item.path("timestamp").asText()),
+                time(item.path("timestamp").asText()),
                 window(item.path("window").asText()),
                 containers);
     }
@@ -75,7 +77,14 @@ public final class UsageParser {
     }
 
     private static Optional<Instant> sampleTime(JsonNode stats) {
-        return Optional.ofNullable(stats.at("/cpu/time").textValue()).map(Instant::parse);
+        return Optional.ofNullable(stats.at("/cpu/time").textValue()).map(UsageParser::time);
+    }
+
+    /** Go clients parse only years of four digits, and others begin with a sign. */
+    private static Instant time(String text) {
+        Instant time = Instant.parse(text);
+        checkArgument(Character.isDigit(time.toString().charAt(0)), "%s is out of range", time);
+        return time;
     }
 
     private static Usage sample(JsonNode stats) {

@@ -24,10 +24,14 @@ class ApiCatalogTest {
 
     @Test
     void dropsResourcesWithImpossibleNames() {
-        String list = "{'groupVersion':'%s','resources':[{'name':'as','kind':'A'}]}";
+
         List<ApiCatalog.Resource> resources = new ArrayList<>();
         for (String version : List.of("g".repeat(254) + "/v1", "g/" + "v".repeat(64), "g/v1")) {
-            resources.addAll(ApiCatalog.read(json(list.formatted(version))));
+            resources.addAll(
+                    ApiCatalog.read(
+                            json(
+                                    "{'groupVersion':'%s','resources':[{'name':'as','kind':'A'}]}"
+                                            .formatted(version))));
         }
         assertThat(new ApiCatalog(resources, Set.of()).kinds()).containsExactly("g/v1/A");
     }

@@ -80,8 +80,12 @@ record PodUpdater(
             MemberObject current = live.requireChangeable(request, entry, visible);
             Document presented = presenter.present(current);
             boolean isCached = presented.isSameJson(entry.object().content());
-            if (!isCached && request.method().equals("PUT")) {
-                // No event of the pod tells that the template of its owner was replaced.
+            if (!isCached
+                    && request.method().equals("PUT")
+                    && presenter.isShown(
+                            ResourceType.PODS,
+                            current)) { // No event of the pod tells that the template of its owner
+                // was replaced.
                 reads.refresh(request, entry, presented);
             }
             Document shown =

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Decides which objects of the members the view has, and in what form. Owner references lead to the
@@ -37,6 +38,13 @@ final class ViewPresenter {
 
     private static final Set<String> VIEWED_KINDS =
             Set.of("Pod", "ReplicaSet", "Node", "EndpointSlice");
+
+    /** The times of an Event, which Go parses only with six decimals. */
+    private static final List<String[]> MICRO_TIMES =
+            List.of(new String[] {"eventTime"}, new String[] {"series", "lastObservedTime"});
+
+    private static final Pattern MICRO_TIME = Pattern.compile(".{19}\\.\\d{6}\\D.*");
+
     private static final int MAX_CACHED_REVISIONS = 20_000;
 
     private record RevisionKey(String deploymentUid, long number) {}
@@ -69,7 +77,20 @@ final class ViewPresenter {
      */
     boolean isShown(ResourceType type, MemberObject object) {
         Document content = object.content();
-        Optional<String> error = kinds.typeError(type, content);
+        Optional<String> error =
+                kinds.typeError(type, content)
+                        .or(() ->
+                                MICRO_TIMES.stream()
+                                        .filter(field ->
+                                                content.optionalText(field)
+                                                        .filter(
+                                                                MICRO_TIME
+                                                                        .asMatchPredicate()
+                                                                        .negate())
+                                                        .isPresent())
+                                        .map(field ->
+                                                String.join(".", field) + " needs six decimals")
+                                        .findFirst());
         if (error.isPresent()) {
             LOG.debug(
                     "event=member-object-unreadable member={} reason=\"{}\"",

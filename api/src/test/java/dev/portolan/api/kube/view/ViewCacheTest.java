@@ -103,6 +103,11 @@ class ViewCacheTest {
         KindRegistry kinds = KindRegistry.federation().withKinds(ViewKinds.served());
         ResourceType type = kinds.byKind(apiVersion, kind).orElseThrow().type();
         Document valid = Document.wrap(Json.object(apiVersion, kind));
+        Document crowded =
+                valid.edit(root ->
+                        IntStream.rangeClosed(0, 1000)
+                                .forEach(i ->
+                                        root.withObject("/metadata/annotations").put("a" + i, i)));
         Document invalid =
                 valid.edit(root -> root.withObject("/metadata").put("creationTimestamp", "x"));
         try (var store = new InstrumentedStore()) {
@@ -110,8 +115,15 @@ class ViewCacheTest {
 
             assertThat(presenter.isShown(type, new MemberObject(ALPHA, valid, Optional.empty())))
                     .isTrue();
-            assertThat(presenter.isShown(type, new MemberObject(ALPHA, invalid, Optional.empty())))
-                    .isFalse();
+            assertThat(
+                            List.of(
+                                    invalid,
+                                    crowded,
+                                    valid.edit(
+                                            root -> root.put("eventTime", "2026-01-01T00:00:00Z"))))
+                    .noneMatch(object ->
+                            presenter.isShown(
+                                    type, new MemberObject(ALPHA, object, Optional.empty())));
         }
     }
 
