@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -92,13 +93,18 @@ public final class DocumentSerialization extends KubernetesSerialization {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The first line checks the type.
+    @SuppressWarnings("unchecked") // The type is checked before the cast.
     public <T> T unmarshal(InputStream json, TypeReference<T> type) {
-        if (!type.getType().equals(GenericKubernetesResourceList.class)) {
-            return super.unmarshal(json, type);
-        }
         try {
-            return (T) listOf(json.readAllBytes());
+            byte[] bytes = json.readAllBytes();
+            if (type.getType().equals(GenericKubernetesResourceList.class)) {
+                return (T) listOf(bytes);
+            }
+            // fabric8 would read anything else as YAML, whose aliases expand without a limit.
+            Preconditions.checkArgument(
+                    new JsonCost().of(bytes) <= JsonCost.MAX_OBJECT_BYTES,
+                    "an object needs too much memory");
+            return super.unmarshal(new ByteArrayInputStream(Document.parse(bytes).toBytes()), type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

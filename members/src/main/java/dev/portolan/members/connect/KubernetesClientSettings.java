@@ -74,6 +74,8 @@ public final class KubernetesClientSettings {
 
     /** Returns a builder for a client that does not retry requests, and watches over HTTP. */
     public KubernetesClientBuilder clientBuilder(Vertx vertx, Duration timeout, String userAgent) {
+        // The last interceptor sees a response first.
+        intercept("ascii-watches", new AsciiWatchInterceptor());
         return new KubernetesClientBuilder()
                 .withConfig(complete(timeout, userAgent))
                 .withHttpClientFactory(new HttpFactory(vertx));

@@ -2,16 +2,24 @@ package dev.portolan.members.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.Base64Text;
+import dev.portolan.model.resource.DocumentException;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.WatchEvent;
+import io.fabric8.kubernetes.client.Watcher;
+import io.fabric8.kubernetes.client.WatcherException;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.vertx.core.buffer.Buffer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,6 +121,71 @@ class MemberClientFactoryIT {
                                     .getObject())
                     .hasExactlyElementsOfTypes(GenericKubernetesResource.class, Status.class);
         }
+    }
+
+    @Test
+    void aWatchSurvivesTextThatIsNotAsciiWhereverAChunkEnds() throws Exception {
+        String text = "é€😀";
+        byte[] event =
+                ("{'type':'ADDED','object':{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'a','resourceVersion':'1'},'data':{'k':'"
+                                + text
+                                + "'}}}\n")
+                        .replace('\'', '"')
+                        .getBytes(UTF_8);
+        List<String> seen = new CopyOnWriteArrayList<>();
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        try (var clients = new MemberClientFactory(TIMEOUT)) {
+            int port =
+                    clients.vertx()
+                            .createHttpServer()
+                            .requestHandler(request -> {
+                                var response = request.response().setChunked(true);
+                                for (int cut = 1; cut < event.length; cut++) {
+                                    response.write(Buffer.buffer(event).slice(0, cut));
+                                    response.write(Buffer.buffer(event).slice(cut, event.length));
+                                }
+                            })
+                            .listen(0, "127.0.0.1")
+                            .await()
+                            .actualPort();
+            var type =
+                    new ResourceDefinitionContext.Builder()
+                            .withVersion("v1")
+                            .withKind("ConfigMap")
+                            .withPlural("configmaps")
+                            .build();
+            try (var client = clients.open("http://127.0.0.1:" + port, credentials);
+                    var _ =
+                            client.genericKubernetesResources(type)
+                                    .watch(
+                                            new Watcher<>() {
+                                                @Override
+                                                public void eventReceived(
+                                                        Action action,
+                                                        GenericKubernetesResource object) {
+                                                    seen.add(
+                                                            DocumentSerialization.documentOf(object)
+                                                                    .text("data", "k"));
+                                                }
+
+                                                @Override
+                                                public void onClose(WatcherException cause) {
+                                                    seen.add(cause.toString());
+                                                }
+                                            })) {
+                await().untilAsserted(() ->
+                        assertThat(seen).containsOnly(text).hasSize(event.length - 1));
+            }
+        }
+    }
+
+    @Test
+    void aMembersErrorIsNeverReadAsYaml() {
+        assertThatThrownBy(() ->
+                        new DocumentSerialization()
+                                .unmarshal("a: &a [1]\nb: [*a, *a]", Status.class))
+                .isInstanceOf(DocumentException.class);
     }
 
     @Test
