@@ -76,7 +76,9 @@ final class DelegatedZones {
                     "%s yields a certificate for all of %s, which namespaces share; ask an administrator to delegate it as a zone"
                             .formatted(name, zone));
         }
-        if (isShared && (name.equals("*." + zone) || (redirectsSubtree && name.equals(zone)))) {
+        if (isShared
+                && (branchOf(name).equals("*." + zone)
+                        || (redirectsSubtree && name.equals(zone)))) {
             return Optional.of(
                     "%s would cover all of %s, which namespaces share; use a name further down"
                             .formatted(name, zone));
