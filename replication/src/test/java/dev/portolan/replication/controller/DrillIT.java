@@ -105,6 +105,15 @@ class DrillIT {
     }
 
     @Test
+    void startsNothingWithoutAPlacementPolicy() {
+        bed.deselect();
+        bed.request("d", KEPT);
+
+        assertThat(bed.operation("d").phase()).isEqualTo(RecoveryOperation.Phase.Failed);
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
     void keepsTheCopyForTheRequestedTime() {
         startCopy().forEach(pod -> bed.setStatus(pod, READY));
         bed.run(1);

@@ -35,6 +35,7 @@ import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.drill.DrillObjects;
 import dev.portolan.replication.fake.BreakableStore;
 import dev.portolan.replication.fake.FakeEpochs;
+import dev.portolan.replication.fake.ReplicationTestbed;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -59,6 +61,8 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     static final ResourceKey WORKLOAD = new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "db");
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
+
+    private boolean selected = true;
     private static final Term TERM = new Term(1);
 
     final BreakableStore store = new BreakableStore();
@@ -139,6 +143,12 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                 .isInstanceOf(EpochStore.Raised.class);
     }
 
+    /** Lets no policy select the workload. */
+    void deselect() {
+        selected = false;
+        changeLeader();
+    }
+
     void changeLeader() {
         EventSink sink = (_, _, reason, _) -> events.add(reason);
         var ports =
@@ -147,7 +157,10 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                         store::state,
                         this,
                         epochs,
-                        _ -> new PlacementPreview.NotSelected("no policy"),
+                        _ ->
+                                selected
+                                        ? ReplicationTestbed.preview(Set.of(FRA, LON), Map.of())
+                                        : new PlacementPreview.NotSelected("no policy"),
                         (_, _, _) -> denial,
                         sink,
                         () -> now);

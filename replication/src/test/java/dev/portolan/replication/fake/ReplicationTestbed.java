@@ -347,13 +347,18 @@ public final class ReplicationTestbed implements AutoCloseable {
     }
 
     private PlacementPreview.Result preview() {
-        if (!selected) {
-            return new PlacementPreview.NotSelected("no policy");
-        }
+        return selected
+                ? preview(members.keySet(), refusals)
+                : new PlacementPreview.NotSelected("no policy");
+    }
+
+    /** Returns a plan in which the members have room, unless a filter refuses them. */
+    public static PlacementPreview.Result preview(
+            Set<ClusterName> members, Map<ClusterName, String> refusals) {
         PlacementRequest request =
                 WorkloadFixture.aStatefulSet("orders").requestWith(PolicyFixture.aPolicy("all"));
         List<PlacementVerdict> verdicts =
-                members.keySet().stream()
+                members.stream()
                         .map(name ->
                                 new PlacementVerdict(
                                         name,
