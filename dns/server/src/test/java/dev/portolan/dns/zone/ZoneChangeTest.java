@@ -10,6 +10,8 @@ import dev.portolan.dns.wire.ResourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.TXTRecord;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,10 +56,12 @@ class ZoneChangeTest {
     void theHistoryHasNoMoreBytesThanTheZone() throws IOException {
         List<ResourceRecord> large = new ArrayList<>(first().axfrRecords());
         large.add(
-                ResourceRecord.txt(
-                        ORIGIN,
-                        1,
-                        Collections.nCopies(200, "x".repeat(255)).toArray(String[]::new)));
+                ResourceRecord.of(
+                        new TXTRecord(
+                                ORIGIN.toName(),
+                                DClass.IN,
+                                1,
+                                Collections.nCopies(200, "x".repeat(255)))));
 
         assertThat(second().withHistoryFrom(Zone.of(ORIGIN, large)).changesSince(1)).isEmpty();
     }
