@@ -101,6 +101,7 @@ final class DnsNameOwnershipIT {
                     a | open.org MX 1 mail.org                 | can prove control of open.org
                     a | _dmarc.open.org TXT x                  | can prove control of open.org
                     b | *.shared.org A 192.0.2.2               | which namespaces share
+                    b | x.*.shared.org A 192.0.2.2             | which namespaces share
                     a | shared.org DNAME x.org                 | which namespaces share
                     a | teams.a.org ns x.org                   | would hide a delegated zone
                     a | teams.a.org TYPE2 x.org                | recordType must

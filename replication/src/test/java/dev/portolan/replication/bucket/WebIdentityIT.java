@@ -151,9 +151,10 @@ class WebIdentityIT {
                     """
                     {"metadata": {"name": "offsite"}, "spec": {"secretName": "offsite",
                       "credentialSource": "Environment", "s3": {"endpoint": "%s", "bucket": "backups"}}}
-                    """;
+                    """
+                            .formatted(endpoint);
             String secret = "{\"data\": {\"key\": \"%s\"}}".formatted(base64(SeaweedFs.KEY));
-            return BackupLocation.read(Document.parse(location.formatted(endpoint)))
+            return BackupLocation.read(Document.parse(location))
                     .access(Optional.of(Document.parse(secret)));
         }
 
