@@ -7,6 +7,7 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.SecretReference;
@@ -233,7 +234,11 @@ public final class WriteAuthorizer {
                 key.type().equals(ResourceType.NAMESPACES)
                         ? Namespace.of(key.name())
                         : key.namespace();
-        if (namespace.isSystem() && !UNPROPAGATED_TYPES.contains(key.type())) {
+        boolean grantsCredentials =
+                Namespace.WITH_CREDENTIALS.contains(key.namespace())
+                        && key.type().group().equals(RuleResolver.RBAC_GROUP);
+        if (grantsCredentials
+                || (namespace.isSystem() && !UNPROPAGATED_TYPES.contains(key.type()))) {
             rbacAuthorizer.require(
                     caller,
                     PlacePermission.IN_SYSTEM_NAMESPACES,

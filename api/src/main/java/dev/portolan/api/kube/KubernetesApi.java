@@ -200,6 +200,12 @@ public final class KubernetesApi {
                     "the server needs the namespace of %s: .../namespaces/NAMESPACE/%s/NAME"
                             .formatted(kind.type(), kind.plural()));
         }
+        // Otherwise the audit log would name another verb or resource than the one that is served.
+        if (isRead
+                ? path.isWatch(request.query()) && !path.subresource().isEmpty()
+                : path.legacyWatch()) {
+            throw ApiErrors.pathNotFound();
+        }
         if (isRead && path.isWatch(request.query())) {
             var watch =
                     new ResourceRequest(
@@ -257,6 +263,13 @@ public final class KubernetesApi {
 
     /** Turns a watch of one object into a watch of its collection with a field selector. */
     private static ApiRequest withNameSelector(RequestPath.Resource path, ApiRequest request) {
+        String name = path.name();
+        if (name.startsWith("=") || name.contains(",") || !name.equals(name.trim())) {
+            throw ApiErrors.badRequest(
+                    "a field selector cannot express the name \""
+                            + name
+                            + "\"; watch the collection");
+        }
         return path.isCollection()
                 ? request
                 : withFieldTerm(request, "metadata.name=" + path.name());

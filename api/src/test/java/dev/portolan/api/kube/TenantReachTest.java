@@ -53,8 +53,14 @@ final class TenantReachTest {
         String secrets = NAMESPACES + "/kube-federation-system/secrets";
         create(NAMESPACES, "kube-federation-system");
         create(secrets, "alpha");
-        bind("edit", "clusterrolebindings");
+        bind("admin", "clusterrolebindings");
 
+        api.expect(
+                403,
+                "edda",
+                "POST",
+                RBAC + "namespaces/kube-federation-system/rolebindings",
+                TenantManifests.binding("edda", "edit"));
         api.expect(403, "edda", "GET", secrets + "/alpha", "");
         assertThat(allSecrets("")).isEmpty();
     }

@@ -438,6 +438,18 @@ class LoginAndAuditIT {
                                 ""));
 
         assertThat(Document.parse(responses.getLast().body()).items("items")).isEmpty();
+        assertThat(List.of("=table", "table,", "%20table", "table/zzz"))
+                .map(name ->
+                        api.send(
+                                        ADMIN_TOKEN,
+                                        "GET",
+                                        configMapsPath
+                                                + "/"
+                                                + name
+                                                + "?watch=true&timeoutSeconds=1",
+                                        "")
+                                .statusCode())
+                .containsExactly(400, 400, 400, 404);
         await().untilAsserted(() ->
                 assertThat(comparable(log, responses))
                         .extracting(AuditEvents::summary)
