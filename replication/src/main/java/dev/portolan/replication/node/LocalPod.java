@@ -1,6 +1,8 @@
 package dev.portolan.replication.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -8,7 +10,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GateContainer;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,6 +30,11 @@ record LocalPod(
      */
     private static final String STARTS_WITH_GATE = "startsWithGate";
 
+    /**
+     * A field that {@link #reduce} adds to a volume: the container that writes it before the gate.
+     */
+    private static final String EARLY_WRITER = "earlyWriter";
+
     /** The most claims that the cache keeps of one pod. No protected workload has more. */
     private static final int MAX_CLAIMS = 256;
 
@@ -37,8 +46,12 @@ record LocalPod(
     static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
         return pod.namespace().equals(namespace)
                 && pod.items("spec", "volumes").stream()
-                        .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
-                        .anyMatch(claim -> claim.equals(ANY_CLAIM) || claims.contains(claim));
+                        .anyMatch(volume -> isAnyOf(volume, claims));
+    }
+
+    private static boolean isAnyOf(JsonNode volume, List<String> claims) {
+        String claim = volume.at("/persistentVolumeClaim/claimName").asText();
+        return claim.equals(ANY_CLAIM) || claims.contains(claim);
     }
 
     static Optional<Document> reduce(Document pod) {
@@ -54,6 +67,7 @@ record LocalPod(
                 || List.of("Succeeded", "Failed").contains(pod.text("status", "phase"))) {
             return Optional.empty();
         }
+        Map<String, String> earlyWriters = earlyWriters(pod);
         return Optional.of(
                 pod.edit(root -> {
                     root.withObject("/metadata")
@@ -71,6 +85,7 @@ record LocalPod(
                     claims.forEach(claim ->
                             root.withArray("/spec/volumes")
                                     .addObject()
+                                    .put(EARLY_WRITER, earlyWriters.getOrDefault(claim, ""))
                                     .putObject("persistentVolumeClaim")
                                     .put("claimName", claim));
                     for (String list :
@@ -83,6 +98,51 @@ record LocalPod(
                 }));
     }
 
+    /** Returns, by claim, an init container that stands before the gate and can write the claim. */
+    private static Map<String, String> earlyWriters(Document pod) {
+        Map<String, String> claims = new HashMap<>();
+        pod.items("spec", "volumes")
+                .forEach(volume ->
+                        claims.put(
+                                volume.path("name").asText(),
+                                volume.at("/persistentVolumeClaim/claimName").asText()));
+        Map<String, String> writers = new HashMap<>();
+        for (JsonNode container : pod.items("spec", "initContainers")) {
+            String name = container.path("name").asText();
+            if (name.equals(GateContainer.NAME)) {
+                break;
+            }
+            for (JsonNode mount :
+                    Iterables.concat(
+                            container.path("volumeMounts"), container.path("volumeDevices"))) {
+                String claim = claims.getOrDefault(mount.path("name").asText(), "");
+                if (!claim.isEmpty() && !mount.path("readOnly").asBoolean()) {
+                    writers.put(claim, name);
+                    writers.put(ANY_CLAIM, name);
+                }
+            }
+        }
+        return writers;
+    }
+
+    /** Returns the reason why the pod can write some claims without passing a gate. */
+    Optional<String> reasonUnguarded(List<String> claims) {
+        if (!isGated()) {
+            return Optional.of(
+                            "pod %s uses the claims and lacks the init container %s"
+                                    .formatted(object.name(), GateContainer.NAME))
+                    .filter(_ -> !isHolder());
+        }
+        return object.items("spec", "volumes").stream()
+                .filter(volume -> isAnyOf(volume, claims))
+                .map(volume -> volume.path(EARLY_WRITER).asText())
+                .filter(container -> !container.isEmpty())
+                .findFirst()
+                .map(container ->
+                        "in pod %s, the init container %s can write the claims before %s"
+                                .formatted(object.name(), container, GateContainer.NAME));
+    }
+
     ResourceKey key() {
         return new ResourceKey(ResourceType.PODS, object.namespace(), object.name());
     }
@@ -92,7 +152,8 @@ record LocalPod(
     }
 
     /**
-     * Returns false if the pod has no gate, or a webhook has put another init container before it.
+     * Returns false if the pod has no gate, or an operator or a webhook has put another init
+     * container before it.
      */
     boolean startsWithGate() {
         return object.at("spec", STARTS_WITH_GATE).asBoolean();

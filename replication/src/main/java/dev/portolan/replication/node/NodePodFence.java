@@ -77,10 +77,7 @@ public final class NodePodFence implements PodFence {
                 found.stream().anyMatch(pod -> pod.gate().isPresent()),
                 found.stream().anyMatch(LocalPod::isRunning),
                 found.stream()
-                        .filter(pod -> !pod.isGated() && !pod.isHolder())
-                        .map(pod ->
-                                "pod %s uses the claims and lacks the init container %s"
-                                        .formatted(pod.object().name(), GateContainer.NAME))
+                        .flatMap(pod -> pod.reasonUnguarded(group.claims()).stream())
                         .sorted()
                         .findFirst()
                         .or(() -> Optional.ofNullable(armFailures.get(group.name())))
