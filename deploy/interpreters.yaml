@@ -1,4 +1,4 @@
-# ResourceInterpreters for workloads with several pod templates. Apply them before the first such workload:
+# ResourceInterpreters for the workloads of common operators. Apply them before the first such workload:
 #
 #   kubectl apply -f deploy/interpreters.yaml
 #
@@ -121,3 +121,39 @@ spec:
   healthy: "object.status.?jobManagerDeploymentStatus.orValue('') == 'READY'"
   # A job's state is in its member, and the operator may restart one that has ended. So it stays there until it is deleted.
   finished: "false"
+---
+apiVersion: portolan.dev/v1alpha1
+kind: ResourceInterpreter
+metadata: {name: prometheuses.monitoring.coreos.com}
+spec:
+  replicasPath: .spec.replicas
+  parts: >-
+    [{'count': object.spec.?shards.orValue(1), 'template': {
+      'metadata': {'labels': {'app.kubernetes.io/name': 'prometheus', 'prometheus': object.metadata.name}},
+      'spec': {
+        'containers': [{'name': 'prometheus', ?'resources': object.spec.?resources}],
+        ?'serviceAccountName': object.spec.?serviceAccountName, ?'imagePullSecrets': object.spec.?imagePullSecrets,
+        ?'nodeSelector': object.spec.?nodeSelector, ?'tolerations': object.spec.?tolerations,
+        ?'affinity': object.spec.?affinity, ?'volumes': object.spec.?volumes}}}]
+  dependencies: >-
+    object.spec.?secrets.orValue([]).map(name, {'kind': 'Secret', 'name': name}) +
+    object.spec.?configMaps.orValue([]).map(name, {'kind': 'ConfigMap', 'name': name})
+  readyReplicas: "object.status.?availableReplicas.orValue(0) / [object.spec.?shards.orValue(1), 1].max()"
+  statefulSet: >-
+    {'metadata': {'name': 'prometheus-' + object.metadata.name},
+     'spec': {
+       ?'persistentVolumeClaimRetentionPolicy': object.spec.?persistentVolumeClaimRetentionPolicy,
+       'volumeClaimTemplates': [?object.spec.?storage.?volumeClaimTemplate].map(claim,
+         !has(object.spec.storage.emptyDir) && !has(object.spec.storage.ephemeral), {
+         'metadata': {
+           'name': claim.?metadata.?name.orValue('prometheus-' + object.metadata.name + '-db'),
+           'labels': claim.?metadata.?labels.orValue({})},
+         'spec': {
+           'accessModes': claim.?spec.?accessModes.orValue(['ReadWriteOnce']),
+           ?'storageClassName': claim.?spec.?storageClassName, ?'resources': claim.?spec.?resources}})}}
+  initContainersPath: .spec.initContainers
+  unprotectable: >-
+    object.spec.?shards.orValue(1) != 1 ? 'each shard has a StatefulSet of its own; set spec.shards to 1' :
+    object.spec.?paused.orValue(false) ? 'while spec.paused is set, the operator neither adds the gate nor starts pods' :
+    !object.spec.?storage.?volumeClaimTemplate.hasValue() || has(object.spec.storage.emptyDir) || has(object.spec.storage.ephemeral) ?
+    'it has no persistent volume; set only spec.storage.volumeClaimTemplate' : ''

@@ -3,6 +3,7 @@ package dev.portolan.telemetry;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -10,6 +11,7 @@ import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.ClaimFinder;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.ReplicationPolicy;
@@ -199,8 +201,12 @@ final class RecoveryMetrics {
         state.get(ResourceKey.of(ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
                 .map(policy -> ReplicationPolicy.read(policy.content()).spec().rpoDuration())
                 .ifPresent(rpo -> samples.add(RPO_TARGET, labels, seconds(rpo)));
-        state.get(application.workloadKey()).stream()
-                .flatMap(workload -> claimsOf(application, workload.content(), state))
+        var workloads =
+                ProtectedWorkloads.among(
+                        () -> state.list(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, Namespace.NONE),
+                        key -> state.get(key).map(StoredObject::content));
+        workloads.find(application).stream()
+                .flatMap(workload -> claimsOf(application, workload, state))
                 .distinct()
                 .limit(MAX_CLAIMS)
                 .forEach(

@@ -327,7 +327,11 @@ public final class WriteAuthorizer {
             require(
                     write,
                     "update",
-                    ProtectedApplication.read(write.object()).workloadKey(),
+                    ProtectedApplication.read(write.object())
+                            .workloadKey(_ ->
+                                    objectLister.list(
+                                            ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
+                                            Namespace.NONE)),
                     "spec.hooks runs commands in its pods");
         }
     }

@@ -6,17 +6,22 @@ import dev.portolan.model.autoscale.ScaleTarget;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.ClaimFinder;
 import dev.portolan.model.volume.ExternalStorage;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.workload.Workload;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,7 +43,10 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
     private static final String PAUSED =
             "a protected workload cannot be scaled to or from 0 until you run `portolan resume`";
 
-    /** An application, and its workload as it is or would be stored. */
+    /**
+     * An application, and its workload as it is or would be stored, {@link
+     * ProtectedWorkloads#asBuiltIn}.
+     */
     private record Protection(
             ProtectedApplication application, Document workload, ObjectLister objects) {
         int replicas() {
@@ -114,21 +122,25 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
 
     @Override
     public Review review(Input input) {
-        if (input.keeps("spec")) {
+        // An interpreter's expressions also read labels and annotations.
+        if (input.oldObject()
+                .filter(old -> Workload.hasSameInputs(old, input.object()))
+                .isPresent()) {
             return Review.ALLOWED;
         }
         Stream<StatusCause> causes = Stream.empty();
-        if (input.hasType(ResourceType.STATEFUL_SETS) || input.hasType(ResourceType.DEPLOYMENTS)) {
-            causes =
-                    applicationsOf(input, input.kind().kind(), input.object().name())
-                            .flatMap(application -> reviewWorkload(input, application).stream());
-        } else if (input.hasType(ResourceType.AUTOSCALERS)) {
+        if (input.hasType(ResourceType.AUTOSCALERS)) {
             causes = reviewAutoscaler(input);
         } else if (input.hasType(ResourceType.PROTECTED_APPLICATIONS)
                 && (!input.keeps("spec", "workload") || !input.keeps("spec", "policyRef"))) {
             causes =
-                    whenScaledConflicts(
-                            input, read(input.object()), Protection::isMirrored, "spec.workload");
+                    Stream.concat(
+                            unprotectableWorkload(input),
+                            whenScaledConflicts(
+                                    input,
+                                    read(input.object()),
+                                    Protection::isMirrored,
+                                    "spec.workload"));
         } else if (input.hasType(ResourceType.REPLICATION_POLICIES)
                 && engineField(input.object())
                         .filter(field -> !input.keeps("spec", field))
@@ -142,11 +154,30 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                                     .filter(each -> each.spec().policyRef().equals(policy)),
                             found -> found.application().status().primary().isEmpty(),
                             "spec." + engineField(input.object()).orElseThrow());
+        } else if (input.hasType(ResourceType.STATEFUL_SETS)
+                || input.hasType(ResourceType.DEPLOYMENTS)
+                || (input.kind().type().group().contains(".")
+                        && !input.object().namespace().isNone())) {
+            causes =
+                    applicationsOf(
+                                    input,
+                                    input.kind().type().group(),
+                                    input.kind().kind(),
+                                    input.object().name())
+                            .flatMap(application -> reviewWorkload(input, application).stream());
         }
         return Stream.concat(causes, abandonedGroups(input))
                 .findFirst()
                 .map(Review::denied)
                 .orElse(Review.ALLOWED);
+    }
+
+    /** Ignores an unchanged reference, so that a stored application can still be edited. */
+    private static Stream<StatusCause> unprotectableWorkload(Input input) {
+        return read(input.object())
+                .filter(_ -> !input.keeps("spec", "workload"))
+                .flatMap(application -> workloads(input).refusalOf(application).stream())
+                .map(reason -> StatusCause.invalid("spec.workload", reason));
     }
 
     /** A group that left the spec would go on fencing its claims, and follow no failover. */
@@ -167,11 +198,40 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
 
     private static Optional<StatusCause> reviewWorkload(
             Input input, ProtectedApplication application) {
-        var next = new Protection(application, input.object(), input.objectLister());
+        Function<Document, Protection> reader =
+                workload ->
+                        new Protection(
+                                application,
+                                workloads(input).asBuiltIn(application, workload),
+                                input.objectLister());
         Optional<Protection> old =
-                input.oldObject()
-                        .map(workload ->
-                                new Protection(application, workload, input.objectLister()));
+                input.oldObject().flatMap(workload -> ObjectFields.tryRead(workload, reader));
+        try {
+            Protection next = reader.apply(input.object());
+            return replacedClaim(old, next).or(() -> reviewPods(input, old, next));
+        } catch (DocumentException e) {
+            return Optional.of(StatusCause.forbidden("spec", e.problem()))
+                    .filter(_ -> old.isPresent() || input.oldObject().isEmpty());
+        }
+    }
+
+    /** A StatefulSet's claim templates are immutable, but an operator replaces its StatefulSet. */
+    private static Optional<StatusCause> replacedClaim(Optional<Protection> old, Protection next) {
+        Set<String> kept = Set.copyOf(ClaimFinder.templateClaims(next.workload()));
+        return old.filter(_ -> !next.application().spec().workload().isBuiltIn()).stream()
+                .flatMap(before -> ClaimFinder.templateClaims(before.workload()).stream())
+                .filter(claim -> !kept.contains(claim))
+                .findFirst()
+                .map(claim ->
+                        StatusCause.forbidden(
+                                "spec",
+                                "the pods would start without the claim %s, which ProtectedApplication %s protects; delete that first"
+                                        .formatted(claim, next.application().name())));
+    }
+
+    private static Optional<StatusCause> reviewPods(
+            Input input, Optional<Protection> old, Protection next) {
+        ProtectedApplication application = next.application();
         if (next.deletesClaimsAtZero()
                 && old.filter(Protection::deletesClaimsAtZero).isEmpty()
                 && next.isMirrored()) {
@@ -216,8 +276,8 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
                         || input.oldObject()
                                 .filter(old -> old.at("spec", "maxReplicas").asInt() >= max)
                                 .isEmpty();
-        return applicationsOf(input, target.kind(), target.name())
-                .filter(_ -> grows && target.group().equals("apps"))
+        return applicationsOf(input, target.group(), target.kind(), target.name())
+                .filter(_ -> grows)
                 .flatMap(application ->
                         stored(input, application).flatMap(found -> found.excess(max)).stream())
                 .map(reason -> StatusCause.forbidden("spec.maxReplicas", reason));
@@ -241,22 +301,26 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
     }
 
     private static Optional<Protection> stored(Input input, ProtectedApplication application) {
-        ProtectedApplication.Target target = application.spec().workload();
-        ResourceType type =
-                target.kind().equals("Deployment")
-                        ? ResourceType.DEPLOYMENTS
-                        : ResourceType.STATEFUL_SETS;
-        return input.objectLister()
-                .find(type, application.namespace(), target.name())
+        return workloads(input)
+                .find(application)
                 .map(workload -> new Protection(application, workload, input.objectLister()));
     }
 
+    private static ProtectedWorkloads workloads(Input input) {
+        return new ProtectedWorkloads(
+                _ -> input.all(ResourceType.CUSTOM_RESOURCE_DEFINITIONS),
+                key -> input.objectLister().find(key.type(), key.namespace(), key.name()));
+    }
+
     private static Stream<ProtectedApplication> applicationsOf(
-            Input input, String kind, String name) {
+            Input input, String group, String kind, String name) {
         return input.inNamespace(ResourceType.PROTECTED_APPLICATIONS).stream()
                 .filter(object ->
                         object.text("spec", "workload", "name").equals(name)
-                                && object.text("spec", "workload", "kind").equals(kind))
+                                && object.text("spec", "workload", "kind").equals(kind)
+                                && ResourceType.groupOf(
+                                                object.text("spec", "workload", "apiVersion"))
+                                        .equals(group))
                 .flatMap(ProtectedWorkloadCheck::read);
     }
 

@@ -1,7 +1,5 @@
 package dev.portolan.api.admission;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.resource.DocumentException;
@@ -9,14 +7,12 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOrder;
 
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * An admission check for disaster recovery. The spec of a RecoveryOperation is immutable, because
  * it was authorized once. The dependencies of ProtectedApplications have no cycle, which would
- * otherwise be found only during an outage. They name a StatefulSet or a Deployment, because
- * Portolan cannot fence or move the pods of other kinds.
+ * otherwise be found only during an outage.
  */
 final class RecoveryCheck implements AdmissionCheck {
     @Override
@@ -36,28 +32,13 @@ final class RecoveryCheck implements AdmissionCheck {
                     "spec",
                     "the control cluster's state may be outdated; run `portolan resume` first");
         }
-        if (input.hasType(ResourceType.PROTECTED_APPLICATIONS) && namesUnfenceableKind(input)) {
-            return Review.invalid(
-                    "spec.workload",
-                    "this kind cannot be protected; name a StatefulSet or a Deployment");
-        }
         return input.hasType(ResourceType.PROTECTED_APPLICATIONS)
                         && input.object().has("spec", "dependsOn")
                 ? reviewDependencies(input)
                 : Review.ALLOWED;
     }
 
-    /** Ignores an unchanged reference, so that a stored application can still be finalized. */
-    private static boolean namesUnfenceableKind(Input input) {
-        JsonNode workload = input.object().at("spec", "workload");
-        return !(ResourceType.groupOf(workload.path("apiVersion").asText()).equals("apps")
-                        && Set.of("StatefulSet", "Deployment")
-                                .contains(workload.path("kind").asText()))
-                && !input.keeps("spec", "workload");
-    }
-
     private static Review reviewDependencies(Input input) {
-
         try {
             var _ =
                     RecoveryOrder.waves(

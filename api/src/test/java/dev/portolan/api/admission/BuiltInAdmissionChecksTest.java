@@ -95,7 +95,7 @@ class BuiltInAdmissionChecksTest {
 
     @ParameterizedTest
     @CsvSource({"apps/v1, StatefulSet, 0", "apps.kruise.io/v1beta1, StatefulSet, 1", "v1, Pod, 1"})
-    void protectsNeitherCustomWorkloadsNorBarePods(String apiVersion, String kind, int errors) {
+    void protectsNeitherUninterpretedKindsNorBarePods(String apiVersion, String kind, int errors) {
         String json =
                 """
                 {"metadata": {"namespace": "shop", "name": "db"},

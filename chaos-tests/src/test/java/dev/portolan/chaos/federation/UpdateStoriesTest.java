@@ -158,7 +158,13 @@ final class UpdateStoriesTest {
             MemberCluster cluster =
                     MemberCluster.read(
                             federation.operator.get(MemberCluster.key(member.name)).orElseThrow());
-            assertThat(CopyTemplate.of(copy(WEB, member), cluster, Optional.empty()).toJson())
+            assertThat(
+                            CopyTemplate.of(
+                                            copy(WEB, member),
+                                            cluster,
+                                            Optional.empty(),
+                                            Optional.empty())
+                                    .toJson())
                     .contains("missing:1")
                     .doesNotContain("paused");
         }

@@ -6,16 +6,24 @@ import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.ResourceInterpreter;
+import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests {@code deploy/interpreters.yaml}. {@code POD} stands for a template with 1 core and 1 GiB.
@@ -71,6 +79,51 @@ final class ShippedInterpretersTest {
     void knowsWhenARunHasEnded(String plural, String status) throws IOException {
         assertThat(interpreter(plural).isFinished(parse("status", status))).isTrue();
         assertThat(interpreter(plural).isFinished(parse("status", "restarts: 0"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    storage: {volumeClaimTemplate: {}}                       | prometheus-k8s-db-prometheus-k8s-0 |
+                    storage: {volumeClaimTemplate: {metadata: {name: data}}} | data-prometheus-k8s-0              |
+                    storage: {volumeClaimTemplate: {}}, shards: 2            | prometheus-k8s-db-prometheus-k8s-0 | each shard
+                    storage: {volumeClaimTemplate: {}}, paused: true         | prometheus-k8s-db-prometheus-k8s-0 | while spec.paused
+                    storage: {volumeClaimTemplate: {}, emptyDir: {}}         |                                    | it has no persistent
+                    replicas: 1                                              |                                    | it has no persistent
+                    """)
+    void aPrometheusStaysWithTheClaimsOfItsOperator(
+            String spec, @Nullable String claim, @Nullable String reason) throws IOException {
+        WorkloadInterpreter interpreter = interpreter("prometheuses");
+        var kind =
+                new CustomKind(
+                        ResourceType.parse(interpreter.source().name()),
+                        "Prometheus",
+                        Optional.empty(),
+                        false,
+                        interpreter.replicasPath(),
+                        true,
+                        true,
+                        Optional.of(interpreter));
+        Document object =
+                parse("spec", spec)
+                        .edit(root ->
+                                root.put("apiVersion", "monitoring.coreos.com/v1")
+                                        .put("kind", "Prometheus")
+                                        .putObject("metadata")
+                                        .put("namespace", "shop")
+                                        .put("name", "k8s"));
+        var reader =
+                new WorkloadReader(
+                        _ -> List.of(), _ -> Optional.empty(), List::of, _ -> Optional.of(kind));
+
+        assertThat(reader.read(object).claimTemplates())
+                .map(VolumeRequirement::claim)
+                .isEqualTo(Stream.ofNullable(claim).toList());
+        assertThat(interpreter.reasonNotToProtect(object).orElse("none"))
+                .startsWith(reason == null ? "none" : reason);
     }
 
     private static Document parse(String field, String content) {

@@ -72,20 +72,31 @@ public final class ClaimFinder {
                 .toList();
     }
 
+    /**
+     * Returns the names of the claims that a StatefulSet's first pod gets from its claim templates.
+     */
+    public static List<String> templateClaims(Document statefulSet) {
+        return statefulSet.items("spec", "volumeClaimTemplates").stream()
+                .map(template -> claimName(statefulSet, template, 0))
+                .sorted()
+                .toList();
+    }
+
+    private static String claimName(Document statefulSet, JsonNode template, int index) {
+        long ordinal = statefulSet.at("spec", "ordinals", "start").asLong() + index;
+        return template.at("/metadata/name").asText() + "-" + statefulSet.name() + "-" + ordinal;
+    }
+
     private Stream<ClaimStorage> fromTemplates(int index) {
-        long ordinal = workload.at("spec", "ordinals", "start").asLong() + index;
         return workload.items("spec", "volumeClaimTemplates").stream()
                 .map(template -> {
                     Map<String, String> labels = labels(template);
                     labels.putAll(workload.textMap("spec", "selector", "matchLabels"));
-                    String name =
-                            template.at("/metadata/name").asText()
-                                    + "-"
-                                    + workload.name()
-                                    + "-"
-                                    + ordinal;
                     return toClaimStorage(
-                            name, template.path("spec"), labels, ClaimSource.Template);
+                            claimName(workload, template, index),
+                            template.path("spec"),
+                            labels,
+                            ClaimSource.Template);
                 });
     }
 

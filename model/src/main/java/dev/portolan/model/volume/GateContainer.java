@@ -3,9 +3,12 @@ package dev.portolan.model.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.WorkloadInterpreter;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The init container that keeps a protected workload from starting in a member that may not write
@@ -16,6 +19,9 @@ import java.util.List;
 public final class GateContainer {
     public static final String NAME = "portolan-gate";
     public static final List<String> COMMAND = List.of("/opt/portolan/fence", "gate");
+
+    private static final List<String> BUILT_IN_PATH =
+            List.of("spec", "template", "spec", "initContainers");
 
     private static final Document TEMPLATE =
             Document.parse(
@@ -38,22 +44,36 @@ public final class GateContainer {
         return container;
     }
 
-    /** Returns the workload with the gate as the first init container of its pod template. */
-    public static Document addTo(Document workload, String image) {
+    /**
+     * Returns the field names that lead to a workload's init containers.
+     *
+     * @param custom the interpreter of a custom workload
+     */
+    public static List<String> pathIn(Optional<WorkloadInterpreter> custom) {
+        return custom.flatMap(WorkloadInterpreter::initContainersPath).orElse(BUILT_IN_PATH);
+    }
+
+    /** Returns the workload with the gate as the first of its init containers. */
+    public static Document addTo(
+            Document workload, Optional<WorkloadInterpreter> custom, String image) {
+        JsonNode pods =
+                custom.flatMap(found -> ObjectFields.tryRead(workload, found::podTemplate))
+                        .orElseGet(() -> workload.at("spec", "template"));
         ObjectNode gate = of(image);
         // A pod is Guaranteed only if the requests of all its containers equal their limits. The
         // resources of a container that has them add nothing to the pod's, since the gate runs
         // alone.
-        JsonNode first = workload.at("spec", "template", "spec", "containers").path(0);
+        JsonNode first = pods.at("/spec/containers/0");
         if (first.at("/resources/limits").has("cpu")
                 && first.at("/resources/limits").has("memory")) {
             gate.set("resources", first.get("resources").deepCopy());
         }
         return workload.edit(root -> {
-            var containers = root.withObject("/spec/template/spec").withArray("/initContainers");
+            var containers = root.withArray("/" + String.join("/", pathIn(custom)));
             containers.removeIf(container -> container.path("name").asText().equals(NAME));
             containers.insert(0, gate);
-            if (workload.kind().equals("Deployment")
+            if (custom.isEmpty()
+                    && workload.kind().equals("Deployment")
                     && !workload.text("spec", "strategy", "type").equals("Recreate")) {
                 // A surge pod on another node would wait at its gate for the old pod, which waits
                 // for it.
@@ -65,8 +85,8 @@ public final class GateContainer {
     }
 
     /**
-     * Returns true if the pod has the gate. An admission webhook of the member may have put other
-     * init containers before it.
+     * Returns true if the pod has the gate. An operator, or an admission webhook of the member, may
+     * have put other init containers before it.
      */
     public static boolean isIn(Document pod) {
         return pod.items("spec", "initContainers").stream()

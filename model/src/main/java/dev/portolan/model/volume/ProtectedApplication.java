@@ -1,5 +1,7 @@
 package dev.portolan.model.volume;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -9,6 +11,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.WorkloadRef;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -42,7 +46,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * The workload to protect, its volume groups and its replication policy.
      *
      * @param policyRef the name of a ReplicationPolicy
-     * @param workload the StatefulSet or Deployment that writes the volumes
+     * @param workload the StatefulSet, Deployment or custom workload that writes the volumes
      * @param groups the consistency groups; by default, one named {@code default} with all claims
      * @param preferredMember the preferred primary cluster, to which a failback returns
      * @param priority the rank in a recovery of several applications; higher values move first
@@ -75,7 +79,14 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /** A reference to the workload, in the same namespace. */
-    public record Target(String apiVersion, String kind, String name) {}
+    public record Target(String apiVersion, String kind, String name) {
+        /** Returns true for a StatefulSet or a Deployment, which need no ResourceInterpreter. */
+        @JsonIgnore
+        public boolean isBuiltIn() {
+            return ResourceType.groupOf(apiVersion).equals("apps")
+                    && (kind.equals("StatefulSet") || kind.equals("Deployment"));
+        }
+    }
 
     /**
      * Volumes that are snapshotted and failed over together.
@@ -268,14 +279,24 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                 : "no ready member holds a complete copy";
     }
 
-    /** Returns the key of the workload. Admission allows only StatefulSets and Deployments. */
-    public ResourceKey workloadKey() {
+    /**
+     * Returns the key of the workload.
+     *
+     * @param definitions lists at least the CustomResourceDefinitions of an API group, which give a
+     *     custom kind's plural
+     */
+    public ResourceKey workloadKey(Function<String, List<Document>> definitions) {
         Target workload = spec.workload();
-        var type =
-                new ResourceType(
-                        ResourceType.groupOf(workload.apiVersion()),
-                        workload.kind().toLowerCase(Locale.ROOT) + "s");
-        return new ResourceKey(type, namespace, workload.name());
+        String group = ResourceType.groupOf(workload.apiVersion());
+        List<Document> candidates = workload.isBuiltIn() ? List.of() : definitions.apply(group);
+        String plural =
+                candidates.stream()
+                        .filter(found ->
+                                CustomKind.defines(found, workload.apiVersion(), workload.kind()))
+                        .map(found -> found.text("spec", "names", "plural"))
+                        .findFirst()
+                        .orElseGet(() -> workload.kind().toLowerCase(Locale.ROOT) + "s");
+        return new ResourceKey(new ResourceType(group, plural), namespace, workload.name());
     }
 
     /** Returns the number of a StatefulSet's pods that can be protected. */

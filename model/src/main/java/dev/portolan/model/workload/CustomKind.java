@@ -21,6 +21,7 @@ import java.util.function.Function;
  *     keeps the version in which it was written
  * @param replicasPath the field names that lead to the replica count; empty if there is none
  * @param hasStatus whether the kind has the status subresource
+ * @param takesInitContainers whether the schema has the interpreter's {@code initContainersPath}
  * @param interpreter present if objects of the kind are workloads
  */
 public record CustomKind(
@@ -30,6 +31,7 @@ public record CustomKind(
         boolean hasConversionWebhook,
         List<String> replicasPath,
         boolean hasStatus,
+        boolean takesInitContainers,
         Optional<WorkloadInterpreter> interpreter) {
     public CustomKind {
         replicasPath = List.copyOf(replicasPath);
@@ -66,15 +68,12 @@ public record CustomKind(
                         .orElseGet(MissingNode::getInstance);
         String apiVersion = type.group() + "/" + storage.path("name").asText();
         JsonNode scale = storage.at("/subresources/scale");
+        JsonNode schema = storage.at("/schema/openAPIV3Schema");
         Optional<WorkloadInterpreter> interpreter =
                 objects.apply(ResourceInterpreter.key(type))
                         .map(source ->
                                 WorkloadInterpreter.of(ResourceInterpreter.read(source), scale))
-                        .map(found ->
-                                hasWebhook
-                                        ? found.onlyFor(
-                                                apiVersion, storage.at("/schema/openAPIV3Schema"))
-                                        : found);
+                        .map(found -> hasWebhook ? found.onlyFor(apiVersion, schema) : found);
         return new CustomKind(
                 type,
                 definition.text("spec", "names", "kind"),
@@ -86,6 +85,10 @@ public record CustomKind(
                                 WorkloadInterpreter.fields(
                                         scale.path("specReplicasPath").asText())),
                 storage.path("subresources").has("status"),
+                interpreter
+                        .flatMap(WorkloadInterpreter::initContainersPath)
+                        .filter(path -> WorkloadInterpreter.hasField(schema, path))
+                        .isPresent(),
                 interpreter);
     }
 

@@ -25,7 +25,9 @@ enum InterpreterExpression {
     READY_REPLICAS("spec.readyReplicas", "int"),
     HEALTHY("spec.healthy", "bool"),
     FINISHED("spec.finished", "bool"),
-    STATUS("spec.status", "map");
+    STATUS("spec.status", "map"),
+    STATEFUL_SET("spec.statefulSet", "map"),
+    UNPROTECTABLE("spec.unprotectable", "string");
 
     static final String OBJECT = "object";
     static final String COPIES = "copies";
@@ -104,12 +106,15 @@ enum InterpreterExpression {
             case READY_REPLICAS -> spec.readyReplicas();
             case HEALTHY -> spec.healthy();
             case STATUS -> spec.status();
+            case STATEFUL_SET -> spec.statefulSet();
+            case UNPROTECTABLE -> spec.unprotectable();
         };
     }
 
     private boolean hasResultType(JsonNode result) {
         return switch (this) {
-            case POD_TEMPLATE, REQUESTS, STATUS -> result.isObject();
+            case POD_TEMPLATE, REQUESTS, STATUS, STATEFUL_SET -> result.isObject();
+            case UNPROTECTABLE -> result.isTextual();
             case PARTS, DEPENDENCIES -> result.isArray();
             case READY_REPLICAS -> result.isIntegralNumber();
             case HEALTHY, FINISHED -> result.isBoolean();

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  */
 public record ResourceInterpreter(String name, Spec spec) {
     private static final Pattern DEFINITION_NAME = Pattern.compile("[^.]+\\.[^.]+\\..+");
-    private static final Pattern REPLICAS_PATH = Pattern.compile("\\.spec(\\.[\\w-]{1,63}){1,8}");
+    private static final Pattern FIELD_PATH = Pattern.compile("\\.spec(\\.[\\w-]{1,63}){1,8}");
 
-    /** A field path and CEL expressions. The CustomResourceDefinition describes each field. */
+    /** Field paths and CEL expressions. The CustomResourceDefinition describes each field. */
     public record Spec(
             Optional<String> replicasPath,
             Optional<String> podTemplate,
@@ -27,7 +27,10 @@ public record ResourceInterpreter(String name, Spec spec) {
             Optional<String> readyReplicas,
             Optional<String> healthy,
             Optional<String> finished,
-            Optional<String> status) {}
+            Optional<String> status,
+            Optional<String> statefulSet,
+            Optional<String> initContainersPath,
+            Optional<String> unprotectable) {}
 
     /** Decodes a stored object without compiling its expressions. */
     public static ResourceInterpreter read(Document document) {
@@ -47,11 +50,11 @@ public record ResourceInterpreter(String name, Spec spec) {
                     "must be the name of a CustomResourceDefinition, such as caches.example.com");
         }
         Spec spec = read(document).spec();
-        if (spec.replicasPath()
-                .filter(path -> !REPLICAS_PATH.matcher(path).matches())
-                .isPresent()) {
+        requirePath("spec.replicasPath", spec.replicasPath(), ".spec.size");
+        requirePath("spec.initContainersPath", spec.initContainersPath(), ".spec.initContainers");
+        if (spec.initContainersPath().isPresent() && spec.statefulSet().isEmpty()) {
             throw new DocumentException(
-                    "spec.replicasPath", "must be a path below .spec, such as .spec.size");
+                    "spec.statefulSet", "is required with initContainersPath, to name the claims");
         }
         if (spec.parts().isPresent()
                 && (spec.podTemplate().isPresent() || spec.requests().isPresent())) {
@@ -60,6 +63,12 @@ public record ResourceInterpreter(String name, Spec spec) {
         }
         for (InterpreterExpression expression : InterpreterExpression.values()) {
             expression.validate(spec);
+        }
+    }
+
+    private static void requirePath(String field, Optional<String> path, String example) {
+        if (path.filter(FIELD_PATH.asMatchPredicate().negate()).isPresent()) {
+            throw new DocumentException(field, "must be a path below .spec, such as " + example);
         }
     }
 

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads the objects of one custom kind as workloads. Immutable and pure.
@@ -44,6 +46,7 @@ public record WorkloadInterpreter(
     /** The version whose fields the interpreter names. */
     public record StorageVersion(String apiVersion, boolean hasReplicasField) {}
 
+    private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
     private static final int MAX_PARTS = 32;
     private static final long MAX_PART_AMOUNT = 1L << 49;
     private static final int MAX_PODS_PER_PART = 10_000;
@@ -82,19 +85,24 @@ public record WorkloadInterpreter(
 
     /** Returns an interpreter that refuses the templates of other versions. */
     WorkloadInterpreter onlyFor(String apiVersion, JsonNode schema) {
+        return new WorkloadInterpreter(
+                source,
+                replicasPath,
+                statusReplicasPath,
+                Optional.of(new StorageVersion(apiVersion, hasField(schema, replicasPath))));
+    }
+
+    /** Returns true if a schema does not prune a field. */
+    static boolean hasField(JsonNode schema, List<String> path) {
         JsonNode field = schema;
-        for (String name : replicasPath) {
+        for (String name : path) {
             if (field.path("properties").has(name)) {
                 field = field.path("properties").path(name);
             } else if (!field.has("x-kubernetes-preserve-unknown-fields")) {
                 field = field.path("additionalProperties");
             }
         }
-        return new WorkloadInterpreter(
-                source,
-                replicasPath,
-                statusReplicasPath,
-                Optional.of(new StorageVersion(apiVersion, !field.isMissingNode())));
+        return !field.isMissingNode();
     }
 
     /**
@@ -241,6 +249,46 @@ public record WorkloadInterpreter(
                 && count.isIntegralNumber()
                 && count.asLong() >= 0
                 && count.asLong() <= MAX_PODS_PER_PART;
+    }
+
+    /**
+     * Returns the StatefulSet that the operator creates for an object, with its name, claim
+     * templates, replica count and {@link #podTemplate}; empty if no expression describes one.
+     */
+    public Optional<Document> statefulSet(Document template) {
+        return evaluate(InterpreterExpression.STATEFUL_SET, authored(template))
+                .map(found -> {
+                    JsonNode claims = found.at("/spec/volumeClaimTemplates");
+                    if (!claims.isArray()
+                            || !Stream.concat(Stream.of(found), claims.valueStream())
+                                    .map(named -> named.at("/metadata/name").asText())
+                                    .allMatch(DNS_NAME.asMatchPredicate())) {
+                        throw failure(
+                                InterpreterExpression.STATEFUL_SET,
+                                "it needs spec.volumeClaimTemplates, and a valid metadata.name for"
+                                        + " itself and each of them");
+                    }
+                    ObjectNode set = Json.object("apps/v1", "StatefulSet");
+                    set.putObject("metadata").put("name", found.at("/metadata/name").asText());
+                    ObjectNode spec = found.path("spec").deepCopy();
+                    spec.put("replicas", replicas(template).asInt(1))
+                            .set("template", podTemplate(template));
+                    return Document.wrap(set.set("spec", spec));
+                });
+    }
+
+    /**
+     * Returns the field names that lead to the init containers which the operator gives its pods.
+     */
+    public Optional<List<String>> initContainersPath() {
+        return source.spec().initContainersPath().map(WorkloadInterpreter::fields);
+    }
+
+    /** Returns the setting of an object, if any, with which its pods could not be fenced. */
+    public Optional<String> reasonNotToProtect(Document template) {
+        return evaluate(InterpreterExpression.UNPROTECTABLE, authored(template))
+                .map(reason -> MessageText.abbreviate(reason.asText()))
+                .filter(reason -> !reason.isEmpty());
     }
 
     /** Returns true if the objects run to completion, so that a move would repeat their work. */

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Document;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Optional;
 
 class GateContainerTest {
     @Test
@@ -40,7 +41,10 @@ class GateContainerTest {
     @Test
     void aDeploymentStopsItsOldPodFirst() {
         assertThat(
-                        GateContainer.addTo(Document.parse("{\"kind\": \"Deployment\"}"), "gate")
+                        GateContainer.addTo(
+                                        Document.parse("{\"kind\": \"Deployment\"}"),
+                                        Optional.empty(),
+                                        "gate")
                                 .at("spec", "strategy"))
                 .hasToString("{\"rollingUpdate\":{\"maxSurge\":0,\"maxUnavailable\":1}}");
     }
@@ -48,7 +52,7 @@ class GateContainerTest {
     private static List<JsonNode> gated(String podSpec) {
         Document workload =
                 Document.parse("{\"spec\": {\"template\": {\"spec\": " + podSpec + "}}}");
-        return GateContainer.addTo(workload, "gate")
+        return GateContainer.addTo(workload, Optional.empty(), "gate")
                 .items("spec", "template", "spec", "initContainers");
     }
 }

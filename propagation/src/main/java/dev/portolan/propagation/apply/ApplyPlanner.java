@@ -312,6 +312,11 @@ final class ApplyPlanner {
     }
 
     private CopyPlan planManifest(DesiredObject desired, int replicas) {
+        if (desired.cannotBeGated()) {
+            return CopyPlan.waitFor(
+                    "is protected, so it waits for a ResourceInterpreter with an"
+                            + " initContainersPath");
+        }
         // With unknown overrides, writing the bare template would restart the pods just before the
         // next decision.
         if (desired.pins().isHeld()

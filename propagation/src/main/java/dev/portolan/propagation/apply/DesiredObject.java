@@ -66,7 +66,8 @@ public record DesiredObject(
     /**
      * The interpretation of a custom object as a workload.
      *
-     * @param mountsClaims whether it depends on a PersistentVolumeClaim
+     * @param mountsClaims whether it depends on a PersistentVolumeClaim, or its operator creates
+     *     some
      */
     public record CustomWorkload(WorkloadInterpreter interpreter, boolean mountsClaims) {}
 
@@ -185,6 +186,15 @@ public record DesiredObject(
         return custom.isPresent() || isWorkload(key().type());
     }
 
+    /**
+     * Returns true for a protected custom workload whose interpreter names no place for the gate.
+     */
+    boolean cannotBeGated() {
+        return isProtected
+                && !isWorkload(key().type())
+                && interpreter().flatMap(WorkloadInterpreter::initContainersPath).isEmpty();
+    }
+
     /** Returns true if a second copy would repeat the work. */
     public boolean runsOnce() {
         return JobOutcome.appliesTo(key().type())
@@ -240,8 +250,13 @@ public record DesiredObject(
                 classes.applyTo(
                         substituteClasses.isEmpty()
                                 ? sanitized
-                                : new StorageClassMap(substituteClasses).applyTo(sanitized));
-        Document content = gateImage.isEmpty() ? mapped : GateContainer.addTo(mapped, gateImage);
+                                : new StorageClassMap(substituteClasses)
+                                        .applyTo(sanitized, interpreter()),
+                        interpreter());
+        Document content =
+                gateImage.isEmpty()
+                        ? mapped
+                        : GateContainer.addTo(mapped, interpreter(), gateImage);
         return content.edit(root -> {
             putShare(root, replicas);
             if (overrides.hasRules()) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.resource.Document;
@@ -138,17 +139,29 @@ public record DesiredObjectFactory(
                 .filter(user ->
                         user.workload().equals(key) && user.placement().spec().request().pods() > 0)
                 .findAny()
-                .flatMap(this::customWorkload)
+                .flatMap(user -> customWorkload(user, desired.template().content()))
                 .map(desired::withCustom)
                 .orElse(desired);
     }
 
-    private Optional<DesiredObject.CustomWorkload> customWorkload(PlacedWorkload placed) {
+    private Optional<DesiredObject.CustomWorkload> customWorkload(
+            PlacedWorkload placed, Document template) {
         Predicate<ResourceKey> isClaim = key -> key.type().equals(ResourceType.VOLUME_CLAIMS);
         return interpreterOf(placed.workload().type())
                 .map(interpreter ->
                         new DesiredObject.CustomWorkload(
-                                interpreter, placed.objects().skip(1).anyMatch(isClaim)));
+                                interpreter,
+                                placed.objects().skip(1).anyMatch(isClaim)
+                                        || createsClaims(interpreter, template)));
+    }
+
+    /** An expression that fails counts as yes, so that a move still stops the old copy first. */
+    private static boolean createsClaims(WorkloadInterpreter interpreter, Document template) {
+        return ObjectFields.tryRead(template, interpreter::statefulSet)
+                .map(set ->
+                        set.filter(found -> !found.items("spec", "volumeClaimTemplates").isEmpty())
+                                .isPresent())
+                .orElse(true);
     }
 
     private Optional<WorkloadInterpreter> interpreterOf(ResourceType type) {
@@ -175,14 +188,11 @@ public record DesiredObjectFactory(
     }
 
     private DesiredObject protect(DesiredObject desired, List<PlacedWorkload> users) {
-        if (desired.isWorkload()) {
+        if (!desired.key().type().equals(ResourceType.VOLUME_CLAIMS)) {
             return protections
                     .apply(desired.key())
                     .map(protection -> protection.applyToWorkload(desired))
                     .orElse(desired);
-        }
-        if (!desired.key().type().equals(ResourceType.VOLUME_CLAIMS)) {
-            return desired;
         }
         return users.stream()
                 .map(PlacedWorkload::workload)
@@ -197,9 +207,11 @@ public record DesiredObjectFactory(
                 .orElse(desired);
     }
 
+    /** A custom workload refers only to the claims that it mounts. */
     private boolean mounts(ResourceKey workload, ResourceKey claim) {
-        return objects.apply(workload)
-                .filter(template -> VolumeProtection.claimsOf(template).contains(claim))
-                .isPresent();
+        return !DesiredObject.isWorkload(workload.type())
+                || objects.apply(workload)
+                        .filter(template -> VolumeProtection.claimsOf(template).contains(claim))
+                        .isPresent();
     }
 }

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.workload.VolumeRequirement;
+import dev.portolan.model.workload.WorkloadInterpreter;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Translates the federation's storage class names to those of a member cluster, in
@@ -18,6 +20,20 @@ import java.util.Map;
 public record StorageClassMap(Map<String, String> classes) {
     public StorageClassMap {
         classes = ImmutableCopy.of(classes);
+    }
+
+    /**
+     * Maps an object. In a custom one whose operator creates claims, it maps each {@code
+     * storageClassName}.
+     */
+    public Document applyTo(Document object, Optional<WorkloadInterpreter> custom) {
+        if (custom.flatMap(found -> found.source().spec().statefulSet()).isEmpty()) {
+            return applyTo(object);
+        }
+        return object.edit(root ->
+                root.path("spec")
+                        .findParents("storageClassName")
+                        .forEach(spec -> mapField((ObjectNode) spec, "storageClassName")));
     }
 
     public Document applyTo(Document object) {

@@ -96,15 +96,22 @@ final class SuspensionRule {
         if (apply.verb() != CopyPlan.Verb.APPLY || !isProtected(apply.key(), context)) {
             return false;
         }
+        List<String> replicas = context.desiredState().replicasPath(apply.key().type());
+        List<String> containers =
+                GateContainer.pathIn(
+                        context.desiredState()
+                                .byKey()
+                                .find(apply.key())
+                                .flatMap(DesiredObject::interpreter));
         return apply.cached()
                 .map(live ->
-                        (replicas(live) == 0) != (replicas(apply.body()) == 0)
-                                || !gate(live).equals(gate(apply.body())))
+                        isStopped(live, replicas) != isStopped(apply.body(), replicas)
+                                || !gate(live, containers).equals(gate(apply.body(), containers)))
                 .orElse(true);
     }
 
-    private static List<JsonNode> gate(Document workload) {
-        return workload.items("spec", "template", "spec", "initContainers").stream()
+    private static List<JsonNode> gate(Document workload, List<String> path) {
+        return workload.items(path.toArray(String[]::new)).stream()
                 .filter(container -> container.path("name").asText().equals(GateContainer.NAME))
                 .flatMap(container ->
                         Stream.of(
@@ -114,8 +121,8 @@ final class SuspensionRule {
                 .toList();
     }
 
-    private static int replicas(Document workload) {
-        return workload.at("spec", "replicas").asInt(1);
+    private static boolean isStopped(Document workload, List<String> replicasPath) {
+        return workload.at(replicasPath.toArray(String[]::new)).asInt(1) == 0;
     }
 
     private static boolean isProtected(ResourceKey key, ApplyContext context) {

@@ -53,7 +53,7 @@ public final class FederationIndex {
 
     private final long maxBytesPerNamespace;
     private final PlacementIndex placements = new PlacementIndex();
-    private final RecoveryIndex recovery = new RecoveryIndex();
+    private final RecoveryIndex recovery = new RecoveryIndex(this::definitionsOf);
     private final StagingIndex staging = new StagingIndex();
     private final ServiceIndex services = new ServiceIndex();
 

@@ -9,6 +9,7 @@ import com.google.common.collect.TreeMultimap;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Keeps the protection of workloads and the members of drills up to date. Not thread-safe. */
@@ -31,9 +33,19 @@ final class RecoveryIndex {
     private final Map<ResourceKey, ProtectedApplication> applications = new HashMap<>();
     private final SetMultimap<ResourceKey, ResourceKey> applicationsByWorkload =
             TreeMultimap.create();
+    private final Map<ResourceKey, ResourceKey> workloadsByApplication = new HashMap<>();
     private final Map<ResourceKey, VolumeProtection> protections = new HashMap<>();
     private final Map<ResourceKey, RecoveryOperation> runningDrills = new HashMap<>();
     private SetMultimap<ResourceKey, ClusterName> drillMembers = HashMultimap.create();
+
+    private final Function<String, List<Document>> definitions;
+
+    /**
+     * @param definitions returns the CustomResourceDefinitions of an API group
+     */
+    RecoveryIndex(Function<String, List<Document>> definitions) {
+        this.definitions = definitions;
+    }
 
     /** See {@link DesiredObjectFactory#protections}. */
     Optional<VolumeProtection> protectionOf(ResourceKey workload) {
@@ -72,6 +84,15 @@ final class RecoveryIndex {
                         .ifPresent(drill -> runningDrills.put(key, drill));
             } else if (key.type().equals(ResourceType.REPLICATION_POLICIES)) {
                 workloads.addAll(applicationsByWorkload.keySet());
+            } else if (key.type().equals(ResourceType.CUSTOM_RESOURCE_DEFINITIONS)) {
+                // A definition gives the plural in a workload's key.
+                String group = ResourceType.parse(key.name()).group();
+                List.copyOf(
+                                Maps.filterValues(
+                                                workloadsByApplication,
+                                                workload -> workload.type().group().equals(group))
+                                        .keySet())
+                        .forEach(each -> replaceApplication(each, objects.find(each), workloads));
             }
         }
         Set<ResourceKey> affected = updateDrills(objects);
@@ -94,16 +115,19 @@ final class RecoveryIndex {
 
     private void replaceApplication(
             ResourceKey key, Optional<StoredObject> stored, Set<ResourceKey> workloads) {
-        ProtectedApplication before = applications.remove(key);
+        applications.remove(key);
+        ResourceKey before = workloadsByApplication.remove(key);
         if (before != null) {
-            applicationsByWorkload.remove(before.workloadKey(), key);
-            workloads.add(before.workloadKey());
+            applicationsByWorkload.remove(before, key);
+            workloads.add(before);
         }
         stored.flatMap(object -> StoredObjects.parse(object, ProtectedApplication::read))
                 .ifPresent(application -> {
+                    ResourceKey workload = application.workloadKey(definitions);
                     applications.put(key, application);
-                    applicationsByWorkload.put(application.workloadKey(), key);
-                    workloads.add(application.workloadKey());
+                    workloadsByApplication.put(key, workload);
+                    applicationsByWorkload.put(workload, key);
+                    workloads.add(workload);
                 });
     }
 

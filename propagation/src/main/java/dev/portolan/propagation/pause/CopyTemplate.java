@@ -23,6 +23,7 @@ import dev.portolan.model.template.PlaceableObjects;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.model.workload.WorkloadInterpreter;
 import dev.portolan.propagation.apply.DesiredState;
 import dev.portolan.propagation.apply.StorageClassMap;
 import dev.portolan.propagation.apply.TemplateSanitizer;
@@ -133,7 +134,11 @@ public final class CopyTemplate {
      * @param copy the live object, with its {@code managedFields}
      * @param template the older template, from which the fields come that no copy shows
      */
-    public static Document of(Document copy, MemberCluster member, Optional<Document> template) {
+    public static Document of(
+            Document copy,
+            MemberCluster member,
+            Optional<Document> template,
+            Optional<WorkloadInterpreter> custom) {
         JsonNode fields =
                 copy.items("metadata", "managedFields").stream()
                         .filter(entry ->
@@ -152,7 +157,8 @@ public final class CopyTemplate {
                 instanceof PatchResult.Patched(ObjectNode root))) {
             throw new DocumentException("spec", "is too large for a template");
         }
-        if (root.at("/spec/template/spec/initContainers") instanceof ArrayNode containers) {
+        if (root.at("/" + String.join("/", GateContainer.pathIn(custom)))
+                instanceof ArrayNode containers) {
             containers.removeIf(
                     container -> container.path("name").asText().equals(GateContainer.NAME));
         }
@@ -161,7 +167,7 @@ public final class CopyTemplate {
                 .forEach((name, local) -> classes.putIfAbsent(local, name));
         Document content =
                 new StorageClassMap(classes)
-                        .applyTo(TemplateSanitizer.sanitize(Document.wrap(root)));
+                        .applyTo(TemplateSanitizer.sanitize(Document.wrap(root)), custom);
         return template.map(old -> content.edit(edited -> inherit(old, edited))).orElse(content);
     }
 

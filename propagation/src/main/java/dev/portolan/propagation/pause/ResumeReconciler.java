@@ -30,6 +30,7 @@ import dev.portolan.model.volume.BackupLocation;
 import dev.portolan.model.volume.BackupTask;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -304,7 +305,9 @@ public final class ResumeReconciler implements Reconciler<ResourceKey> {
         if (primary.knowsEpochAfter(primary.epoch())) {
             return Optional.of(Reason.PrimaryUnconfirmed);
         }
-        Set<ClusterName> placed = snapshot.intents().membersOf(application.workloadKey());
+        Set<ClusterName> placed =
+                snapshot.intents()
+                        .membersOf(ProtectedWorkloads.in(leader.store()).keyOf(application));
         ProtectedApplication.Status status = application.status();
         boolean isPlaced =
                 placed.isEmpty() || status.workloadMember().map(placed::contains).orElse(true);

@@ -29,6 +29,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.CustomKind;
 import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadInterpreter;
 import dev.portolan.propagation.apply.ManifestCache;
@@ -225,7 +226,15 @@ public record TakeOverReconciler(
                         .mapToInt(Integer::intValue)
                         .summaryStatistics();
         MemberCluster cluster = snapshot.members().find(source).orElseThrow().cluster();
-        Document content = CopyTemplate.of(live.get(), cluster, old.map(StoredObject::content));
+        Document content =
+                CopyTemplate.of(
+                        live.get(),
+                        cluster,
+                        old.map(StoredObject::content),
+                        snapshot.intents()
+                                .customKinds()
+                                .find(key.type())
+                                .flatMap(CustomKind::interpreter));
         Optional<Boolean> policyDivides = isDivided(content, snapshot);
         if (shares.getCount() > 1 && policyDivides.isEmpty()) {
             return Optional.of(
@@ -288,7 +297,7 @@ public record TakeOverReconciler(
                 .filter(copy ->
                         copy.name().equals(key.name())
                                 && ManagedMetadata.isManagedBy(copy, leader.federation()))
-                .map(copy -> CopyTemplate.of(copy, cluster, Optional.empty()))
+                .map(copy -> CopyTemplate.of(copy, cluster, Optional.empty(), Optional.empty()))
                 .orElseGet(() -> Document.wrap(ObjectSkeleton.of("v1", "Namespace", key)));
     }
 

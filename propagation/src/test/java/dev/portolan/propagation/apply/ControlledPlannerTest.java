@@ -26,6 +26,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.volume.GooseKind;
+import dev.portolan.model.workload.ResourceInterpreter;
 import dev.portolan.propagation.desired.FederationIndex;
 import dev.portolan.propagation.desired.FederationSnapshot;
 
@@ -145,7 +147,8 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
             assertThat(liveObjects.get(WEB).at("spec", "replicas").asInt()).isEqualTo(replicas);
             assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
         }
-        liveObjects.compute(WEB, (_, copy) -> GateContainer.addTo(copy, "forged"));
+        liveObjects.compute(
+                WEB, (_, copy) -> GateContainer.addTo(copy, Optional.empty(), "forged"));
         settle();
         assertThat(liveObjects.get(WEB).node().findValuesAsText("image")).contains("gate:1");
         assertThat(liveObjects.get(WEB).node().findValuesAsText("hostname")).isEmpty();
@@ -360,7 +363,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
         assertThat(writes()).isEqualTo(Map.of(DB, "APPLY", SETTINGS, "APPLY"));
         settle();
 
-        liveObjects.compute(DB, (_, copy) -> GateContainer.addTo(copy, "forged"));
+        liveObjects.compute(DB, (_, copy) -> GateContainer.addTo(copy, Optional.empty(), "forged"));
         assertThat(revisedPlan().applies())
                 .singleElement()
                 .satisfies(repair ->
@@ -446,6 +449,42 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
         assertThat(planWeb(CopyState.EMPTY).finding().orElseThrow().message())
                 .contains("spec.template")
                 .doesNotContain("replicas");
+    }
+
+    @Test
+    void aCustomWorkloadKeepsItsGateAndShareThroughSuspensionsAndTheLossOfItsInterpreter() {
+        ResourceKey goose = key(GooseKind.TYPE, "db");
+        put(
+                ResourceType.PROTECTED_APPLICATIONS,
+                GooseKind.APPLICATION.edit(root -> root.putObject("status").put("primary", "fra")));
+        assertThat(writes()).isEmpty();
+        put(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, GooseKind.DEFINITION);
+        put(ResourceType.RESOURCE_INTERPRETERS, GooseKind.INTERPRETER);
+        put(GooseKind.TYPE, GooseKind.GOOSE);
+        put(
+                ResourceType.PLACEMENTS,
+                json(
+                        """
+                        {'metadata': {'namespace': 'shop', 'name': 'db-goose'},
+                         'spec': {'workload': {'apiVersion': 'example.com/v1', 'kind': 'Goose', 'name': 'db'},
+                          'policy': 'PlacementPolicy shop/all', 'replicas': 2, 'request': {'pods': '1'},
+                          'clusters': [{'cluster': 'fra', 'replicas': 1}]}}
+                        """));
+        policy("{'suspend': true, 'drift': {'mode': 'Report', 'ignore': ['/spec']}}");
+        settle();
+        Document gated = liveObjects.get(goose);
+        assertThat(gated.at("spec", "before").findValuesAsText("image")).containsExactly("gate:1");
+        assertThat(gated.at("spec", "size").asInt()).isOne();
+        assertThat(controlledContext().desiredState().byKey().get(goose).hasSingleWriter())
+                .isTrue();
+
+        liveObjects.put(goose, gated.edit(root -> root.withObject("/spec").remove("before")));
+        settle();
+        assertThat(liveObjects.get(goose).at("spec")).isEqualTo(gated.at("spec"));
+
+        policy("{}");
+        delete(ResourceInterpreter.key(GooseKind.TYPE));
+        assertThat(writes()).isEmpty();
     }
 
     private CopyPlan planWeb(CopyState state) {

@@ -2,16 +2,24 @@ package dev.portolan.propagation.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
+
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.volume.GooseKind;
+import dev.portolan.model.workload.ResourceInterpreter;
+import dev.portolan.model.workload.WorkloadInterpreter;
+import dev.portolan.propagation.apply.StorageClassMap;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 class CopyTemplateTest {
@@ -30,7 +38,7 @@ class CopyTemplateTest {
                         """);
         MemberCluster member = MemberCluster.read(MemberClusterFixture.aCluster("fra").document());
 
-        assertThat(CopyTemplate.of(copy, member, Optional.empty()).node())
+        assertThat(CopyTemplate.of(copy, member, Optional.empty(), Optional.empty()).node())
                 .isEqualTo(
                         Document.parse(
                                         """
@@ -38,6 +46,34 @@ class CopyTemplateTest {
                                          "spec": {"selector": {"app": "web"}, "ports": [{"port": 80}]}}
                                         """)
                                 .node());
+    }
+
+    @Test
+    void dropsTheGateAndTheMembersStorageClassFromACustomWorkload() {
+        var interpreter =
+                Optional.of(
+                        WorkloadInterpreter.of(
+                                ResourceInterpreter.read(GooseKind.INTERPRETER),
+                                MissingNode.getInstance()));
+        Document copy =
+                GateContainer.addTo(
+                        new StorageClassMap(Map.of("fast", "ssd"))
+                                .applyTo(GooseKind.GOOSE, interpreter),
+                        interpreter,
+                        "gate");
+        MemberCluster member =
+                MemberCluster.read(
+                        MemberClusterFixture.aCluster("fra")
+                                .document()
+                                .edit(root ->
+                                        root.withObject("/spec/storageClasses")
+                                                .put("fast", "ssd")));
+
+        Document template = CopyTemplate.of(copy, member, Optional.empty(), interpreter);
+
+        assertThat(copy.text("spec", "storageClassName")).isEqualTo("ssd");
+        assertThat(template.text("spec", "storageClassName")).isEqualTo("fast");
+        assertThat(template.items("spec", "before")).isEmpty();
     }
 
     @Test

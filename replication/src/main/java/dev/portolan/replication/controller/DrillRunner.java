@@ -26,6 +26,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RecoveryOperation.Status;
 import dev.portolan.model.volume.VolumeDrill;
@@ -133,7 +134,8 @@ final class DrillRunner implements Reconciler<ResourceKey> {
     }
 
     private void advance(RecoveryOperation drill, ApplicationView view, Optional<String> other) {
-        Optional<Document> workload = template(view.application().workloadKey());
+        Optional<Document> workload =
+                ProtectedWorkloads.in(ports.store()).templateOf(view.application());
         Status next =
                 DrillDecider.decide(drill, view, workload, other, ports.clock().instant())
                         .orElseGet(() -> step(drill, view, workload.orElseThrow()));

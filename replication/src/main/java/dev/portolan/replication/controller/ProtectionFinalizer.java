@@ -20,6 +20,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.replication.lifecycle.ReleaseCheck;
 import dev.portolan.replication.lifecycle.StaleVolumeCheck;
 import dev.portolan.replication.view.ApplicationView;
@@ -48,10 +49,12 @@ final class ProtectionFinalizer {
 
     private final ReplicationControllers.Ports ports;
     private final MemberPort members;
+    private final ProtectedWorkloads workloads;
 
     ProtectionFinalizer(ReplicationControllers.Ports ports) {
         this.ports = ports;
         members = ports.members();
+        workloads = ProtectedWorkloads.in(ports.store());
     }
 
     /**
@@ -90,7 +93,7 @@ final class ProtectionFinalizer {
     private boolean awaitRelease(
             StoredObject stored, ApplicationView view, Term term, Instant now) {
         ProtectedApplication.Status status = view.application().status();
-        ResourceKey workload = view.application().workloadKey();
+        ResourceKey workload = workloads.keyOf(view.application());
         // An application on hold never acted on the grants that it inherited.
         Optional<String> wait =
                 StaleVolumeCheck.isOnHold(status)
@@ -118,7 +121,7 @@ final class ProtectionFinalizer {
                 .distinct()
                 .filter(member ->
                         members.get(member, workload)
-                                .filter(copy -> copy.at("spec", "replicas").asInt(1) > 0)
+                                .filter(copy -> workloads.replicas(view.application(), copy) > 0)
                                 .isPresent())
                 .collect(Collectors.toSet());
     }

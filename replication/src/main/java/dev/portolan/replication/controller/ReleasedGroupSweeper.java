@@ -24,6 +24,7 @@ import dev.portolan.model.volume.GrantCause;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationViewReader;
 
@@ -85,9 +86,9 @@ record ReleasedGroupSweeper(
                 && report.isSignedBy(FederationKey.in(ports.store()))
                 && ports.get(report.application())
                         .flatMap(stored ->
-                                ports.get(
-                                        ProtectedApplication.read(stored.content()).workloadKey()))
-                        .map(workload -> workload.content().at("spec", "replicas").asInt(1))
+                                ProtectedWorkloads.in(ports.store())
+                                        .find(ProtectedApplication.read(stored.content())))
+                        .map(workload -> workload.at("spec", "replicas").asInt(1))
                         .filter(replicas -> replicas > 0 && replicas <= report.name().podIndex())
                         .isPresent();
     }

@@ -101,6 +101,13 @@ public final class DrillDecider {
         if (refusal.isPresent()) {
             return reject("UnsupportedEngine", refusal.get(), now);
         }
+        if (!view.application().spec().workload().isBuiltIn()) {
+            return reject(
+                    "UnsupportedWorkload",
+                    "only its operator can build the pods of a custom workload; test it with a"
+                            + " Relocate",
+                    now);
+        }
         Epoch epoch = view.application().status().epoch();
         if (workload.isEmpty()
                 || view.grantedEpochs().size() < view.groups().size()

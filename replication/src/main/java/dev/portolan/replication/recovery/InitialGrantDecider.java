@@ -34,8 +34,12 @@ final class InitialGrantDecider {
         if (group.claims().isEmpty()) {
             return waiting(
                     timers,
-                    "no claim of the workload matches the selector of group "
-                            + group.name().group());
+                    context.view()
+                            .placedCluster()
+                            .flatMap(context.view()::otherClaimsIn)
+                            .orElse(
+                                    "no claim of the workload matches the selector of group "
+                                            + group.name().group()));
         }
         Optional<ClusterName> primary =
                 context.primaryOfOtherGroups(group).or(context.view()::placedCluster);
@@ -53,26 +57,16 @@ final class InitialGrantDecider {
                             + " has no volume agent (it does not serve VolumeGroup), so nothing is"
                             + " replicated; the workload stays with its data");
         }
-        Optional<String> divided =
+        Optional<String> obstacle =
                 context.view()
                         .placement()
-                        .flatMap(placement ->
-                                runsInSeveralMembers(placement)
-                                        .or(() ->
-                                                claimLeftBehind(
-                                                                placement,
-                                                                primary.get(),
-                                                                context.view().members())
-                                                        .filter(_ ->
-                                                                context.primaryOfOtherGroups(group)
-                                                                        .isEmpty())));
-        if (divided.isPresent()) {
-            return waiting(timers, divided.get());
-        }
-        Optional<String> uncovered =
-                context.view().otherClaimsIn(primary.get()).or(context.view()::tooManyPods);
-        if (uncovered.isPresent() && context.primaryOfOtherGroups(group).isEmpty()) {
-            return waiting(timers, uncovered.get());
+                        .flatMap(InitialGrantDecider::runsInSeveralMembers)
+                        .or(() ->
+                                context.primaryOfOtherGroups(group).isEmpty()
+                                        ? uncoveredData(context, group, primary.get())
+                                        : Optional.empty());
+        if (obstacle.isPresent()) {
+            return waiting(timers, obstacle.get());
         }
         Optional<String> shared = sharedClaim(context.view());
         if (shared.isPresent() && hasSeveralRealPods(context.view())) {
@@ -104,6 +98,22 @@ final class InitialGrantDecider {
                         RecordEvent.normal(
                                 "PrimaryChosen",
                                 "the primary of group " + group.name().group() + " is " + primary));
+    }
+
+    /** Describes data that the protection would leave out, or overwrite in a move. */
+    private static Optional<String> uncoveredData(
+            RecoveryContext context, GroupView group, ClusterName primary) {
+        ApplicationView view = context.view();
+        boolean mayHaveCopies =
+                !context.application().spec().workload().isBuiltIn()
+                        && context.policy().externalStorage().isEmpty();
+        return view.placement()
+                .flatMap(placement -> claimLeftBehind(placement, primary, view.members()))
+                .or(() -> view.otherClaimsIn(primary))
+                .or(view::tooManyPods)
+                .or(() ->
+                        claimOfAnotherCopy(group, primary, view.members())
+                                .filter(_ -> mayHaveCopies));
     }
 
     private static Optional<String> runsInSeveralMembers(Placement placement) {
@@ -140,6 +150,36 @@ final class InitialGrantDecider {
                                         "%s has the claim %s of a stopped pod, which a move would overwrite; save its data, and delete it"
                                                 .formatted(member.name(), claim)))
                 .findFirst();
+    }
+
+    /**
+     * Describes a claim of a never protected group in another member. An operator's policy
+     * duplicates its objects, and each copy of a custom workload has data of its own.
+     */
+    static Optional<String> claimOfAnotherCopy(
+            GroupView group, ClusterName primary, Map<ClusterName, MemberCluster> members) {
+        return members.values().stream()
+                .filter(member -> group.released().isEmpty() && !member.name().equals(primary))
+                .flatMap(member -> claimOfGroupIn(member, group).stream())
+                .sorted()
+                .findFirst();
+    }
+
+    private static Optional<String> claimOfGroupIn(MemberCluster member, GroupView group) {
+        List<String> bound = member.status().claimsIn(group.name().namespace());
+        if (bound.contains(MemberCluster.Status.UNLISTED)) {
+            return Optional.of(
+                    member.name()
+                            + " has too many claims to list, so a move could overwrite the data of"
+                            + " another copy; delete unused claims there");
+        }
+        return group.claims().stream()
+                .map(VolumeGroup.ClaimStorage::claim)
+                .filter(bound::contains)
+                .findFirst()
+                .map(claim ->
+                        "%s also has the claim %s, which a move would overwrite; save its data, and delete it"
+                                .formatted(member.name(), claim));
     }
 
     private static Optional<String> sharedClaim(ApplicationView view) {

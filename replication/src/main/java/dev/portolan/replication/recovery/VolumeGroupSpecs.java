@@ -147,11 +147,12 @@ final class VolumeGroupSpecs {
         boolean sendsToPrimary =
                 rollback.filter(wanted -> wanted.stage() == Rollback.Stage.Send).isPresent();
         Duration interval = context.policy().rpoDuration().dividedBy(3);
+        List<ClaimStorage> storage = storageOn(member);
         var spec =
                 new Spec(
                         group.name().toString(),
                         role,
-                        group.claims().stream().map(ClaimStorage::claim).toList(),
+                        storage.stream().map(ClaimStorage::claim).toList(),
                         grant.epoch(),
                         context.term(),
                         Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
@@ -162,7 +163,7 @@ final class VolumeGroupSpecs {
                         Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
                         role == Role.Primary ? controlVote() : 0,
                         Optional.of(grant.primary()),
-                        storageOn(member),
+                        storage,
                         new VolumeGroup.Workload(isScaledToZero(), hooksOn(member)),
                         terms.filter(_ -> role == Role.Primary),
                         context.application().spec().discard().stream()
@@ -225,6 +226,12 @@ final class VolumeGroupSpecs {
     }
 
     private List<ClaimStorage> storageOn(ClusterName member) {
+        // While no interpreter names the claims, each member goes on fencing those that it has.
+        if (group.claims().isEmpty() && context.view().otherClaimsIn(member).isPresent()) {
+            return group.volumeGroupOn(member)
+                    .map(found -> found.spec().storage())
+                    .orElse(List.of());
+        }
         MemberCluster cluster = context.view().members().get(member);
         if (cluster == null) {
             return group.claims();

@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * @param cohort while the primary is not ready: the applications of this namespace that fail over
  *     from it automatically, or have done so
  * @param retained while a Restore asks for them: the retained copies of this namespace
- * @param renumbered the members in which overrides change the ordinals of a StatefulSet
+ * @param otherClaims see {@link #otherClaimsIn}
  * @param copyChecks the checks of overridden copies, for the ready members that could take over
  * @param control the state of the control cluster; in a pause, only requested moves begin
  * @param hookPermission the members that may get the application's current hooks
@@ -67,7 +67,7 @@ public record ApplicationView(
         List<RecoveryOperation> operations,
         List<ProtectedApplication> cohort,
         List<RetainedCopy> retained,
-        Set<ClusterName> renumbered,
+        Map<ClusterName, String> otherClaims,
         Map<ClusterName, CopyCheck> copyChecks,
         PlacePermission hookPermission,
         BackupView backups,
@@ -80,7 +80,7 @@ public record ApplicationView(
         operations = List.copyOf(operations);
         cohort = List.copyOf(cohort);
         retained = List.copyOf(retained);
-        renumbered = ImmutableCopy.of(renumbered);
+        otherClaims = ImmutableCopy.of(otherClaims);
         copyChecks = ImmutableCopy.of(copyChecks);
     }
 
@@ -252,15 +252,12 @@ public record ApplicationView(
                                 .formatted(pods, application.maxPods()));
     }
 
-    /** Returns the reason why the pods in a member would not mount the claims of the groups. */
+    /**
+     * Returns the reason why the pods in a member would not mount the claims of the groups behind a
+     * gate.
+     */
     public Optional<String> otherClaimsIn(ClusterName member) {
-        return renumbered.contains(member)
-                ? Optional.of(
-                        "an override changes the ordinals in "
-                                + member
-                                + ", so its pods mount unprotected claims; set spec.ordinals in the"
-                                + " StatefulSet instead")
-                : Optional.empty();
+        return Optional.ofNullable(otherClaims.get(member));
     }
 
     /**

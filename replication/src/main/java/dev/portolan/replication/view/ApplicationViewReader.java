@@ -24,11 +24,13 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ClaimFinder;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.GroupReport;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.RestorePoint;
@@ -79,6 +81,7 @@ public final class ApplicationViewReader {
             new PlacePermission(false, Set.of(), "no such policy exists");
 
     private final ResourceStore store;
+    private final ProtectedWorkloads workloads;
     private final MemberClusterCache clusterCache;
     private final MemberPort members;
     private final VolumeGroupFetcher fetcher;
@@ -104,6 +107,7 @@ public final class ApplicationViewReader {
         this.epochs = epochs;
         this.executor = executor;
         this.verdictCache = verdictCache;
+        workloads = ProtectedWorkloads.in(store);
         clusterCache = new MemberClusterCache(states);
         fetcher = new VolumeGroupFetcher(members, executor, ticker, memberTimeout);
         copies = new CopyPreview(store, members, admission);
@@ -195,12 +199,12 @@ public final class ApplicationViewReader {
             GroupSource source)
             throws InterruptedException {
         WorkloadRef ref = application.workloadRef();
-        Optional<Document> workload =
-                store.getLocal(application.workloadKey()).map(StoredObject::content);
+        ResourceKey key = workloads.keyOf(application);
+        Optional<Document> workload = store.localContent(key);
         VolumeGroupLayout layout =
                 VolumeGroupLayout.of(
                         application,
-                        workload,
+                        workloads.find(application),
                         claim -> claim(application.namespace(), claim),
                         group -> isProtected(application, group));
 
@@ -222,23 +226,16 @@ public final class ApplicationViewReader {
                 workload.isEmpty()
                         ? Map.of()
                         : denialCache.get(
-                                application.workloadKey(),
+                                key,
                                 successors(application, operations, groups, clusters),
                                 mayStopSoon,
-                                member ->
-                                        copies.denial(
-                                                application.workloadKey(),
-                                                workload.get(),
-                                                placement,
-                                                member));
+                                member -> copies.denial(key, workload.get(), placement, member));
         var view =
                 new ApplicationView(
                         application,
                         policy,
                         placement,
-                        workload.map(document ->
-                                        verdictCache.get(
-                                                application.workloadKey(), document, mayStopSoon))
+                        workload.map(document -> verdictCache.get(key, document, mayStopSoon))
                                 .orElse(Map.of()),
                         clusters,
                         groups,
@@ -247,8 +244,8 @@ public final class ApplicationViewReader {
                         operations,
                         cohort(application, clusters),
                         retainedCopies(application, operations),
-                        workload.map(found -> renumbered(found, placement, clusters))
-                                .orElse(Set.of()),
+                        workload.map(found -> otherClaims(application, found, placement, clusters))
+                                .orElse(Map.of()),
                         copyChecks,
                         hookPermission(application, placement),
                         BackupView.read(store, policy, unfinished, groups),
@@ -342,25 +339,60 @@ public final class ApplicationViewReader {
                 .orElse(WITHOUT_POLICY);
     }
 
-    private Set<ClusterName> renumbered(
+    /** Returns {@link ApplicationView#otherClaims}. */
+    private Map<ClusterName, String> otherClaims(
+            ProtectedApplication application,
             Document workload,
             Optional<Placement> placement,
             Map<ClusterName, MemberCluster> clusters) {
-        if (workload.at("spec", "volumeClaimTemplates").isEmpty()) {
-            return Set.of();
+        Optional<String> refusal = workloads.refusalOf(application);
+        if (refusal.isPresent()) {
+            return Maps.toMap(clusters.keySet(), _ -> refusal.get());
+        }
+        boolean isBuiltIn = application.spec().workload().isBuiltIn();
+        if (isBuiltIn && workload.at("spec", "volumeClaimTemplates").isEmpty()) {
+            return Map.of();
         }
         Overrides all = copies.overridesOf(workload, placement);
-        if (!all.setsOrdinals()) {
-            return Set.of();
+        Map<ClusterName, String> reasons = new HashMap<>();
+        if (isBuiltIn ? all.setsOrdinals() : all.hasRules()) {
+            clusters.forEach((name, member) -> {
+                if (all.apply(workload, member) instanceof OverrideResult.Applied(Document copy)) {
+                    changeOfClaims(application, workload, copy, name)
+                            .ifPresent(reason -> reasons.put(name, reason));
+                }
+            });
         }
-        int start = StatefulSetOrdinals.start(workload);
-        return Maps.filterValues(
-                        clusters,
-                        member ->
-                                all.apply(workload, member)
-                                                instanceof OverrideResult.Applied(Document copy)
-                                        && StatefulSetOrdinals.start(copy) != start)
-                .keySet();
+        return reasons;
+    }
+
+    private Optional<String> changeOfClaims(
+            ProtectedApplication application,
+            Document workload,
+            Document copy,
+            ClusterName member) {
+        if (application.spec().workload().isBuiltIn()) {
+            return Optional.of(
+                            "an override changes the ordinals in "
+                                    + member
+                                    + ", so its pods mount unprotected claims; set spec.ordinals in"
+                                    + " the StatefulSet instead")
+                    .filter(_ ->
+                            StatefulSetOrdinals.start(copy) != StatefulSetOrdinals.start(workload));
+        }
+        try {
+            return Optional.of(
+                            "an override changes the claims in "
+                                    + member
+                                    + ", so its pods would start on empty ones")
+                    .filter(_ ->
+                            !ClaimFinder.templateClaims(workloads.asBuiltIn(application, copy))
+                                    .equals(
+                                            ClaimFinder.templateClaims(
+                                                    workloads.asBuiltIn(application, workload))));
+        } catch (DocumentException e) {
+            return Optional.of("with the overrides for " + member + ", " + e.problem());
+        }
     }
 
     /** Every group of a Protected application has a Lease, which spares it a read of the log. */

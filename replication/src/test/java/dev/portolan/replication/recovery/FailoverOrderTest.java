@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 class FailoverOrderTest {
@@ -61,7 +60,7 @@ class FailoverOrderTest {
                         List.of(),
                         Stream.concat(Stream.of(application), Stream.of(others)).toList(),
                         List.of(),
-                        Set.of(),
+                        Map.of(),
                         Map.of(),
                         PlacePermission.EVERYWHERE,
                         BackupView.NONE,

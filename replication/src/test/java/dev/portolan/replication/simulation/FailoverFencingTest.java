@@ -61,6 +61,7 @@ class FailoverFencingTest {
             new Grant(FencingFixture.GROUP, FIRST, A, Generation.NONE, new GrantCause.First());
     private VolumeLease lease = lease(true, B);
     private boolean hasLease = true;
+    private List<VolumeGroup.ClaimStorage> claims = FencingFixture.CLAIMS;
     private VolumeGroup.Spec specOfB =
             VolumeGroupFixture.spec(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
     private VolumeGroup.Spec specOfA =
@@ -87,6 +88,21 @@ class FailoverFencingTest {
         assertThat(lease.entries())
                 .extracting(VolumeLease.Entry::terms)
                 .containsExactly(specOfB.lease().orElseThrow());
+    }
+
+    @Test
+    void noFailoverBeginsWhileTheClaimsAreUnknownAndABegunOneKeepsThem() {
+        claims = List.of();
+        reconcileAt(0, 600);
+        assertThat(grant.epoch()).isEqualTo(FIRST);
+
+        claims = FencingFixture.CLAIMS;
+        reconcileAt(601, 602);
+        claims = List.of();
+        statusOfB = statusOfB.withEpochSeen(SECOND).withWritable(false);
+        reconcileAt(603, 620);
+        assertThat(specOfB.role()).isEqualTo(Role.Primary);
+        assertThat(specOfB.claims()).containsExactly("data-orders-0");
     }
 
     @Test
@@ -269,7 +285,7 @@ class FailoverFencingTest {
             var group =
                     new GroupView(
                             FencingFixture.GROUP,
-                            FencingFixture.CLAIMS,
+                            claims,
                             Optional.of(grant),
                             Optional.of(new ObservedLease(lease, new Revision(1)))
                                     .filter(_ -> hasLease),

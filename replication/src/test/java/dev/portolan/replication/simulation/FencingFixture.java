@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -150,7 +149,9 @@ final class FencingFixture {
                 List.of(),
                 List.of(),
                 List.of(),
-                Set.of(),
+                group.claims().isEmpty()
+                        ? Maps.toMap(members.keySet(), _ -> "no interpreter")
+                        : Map.of(),
                 Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,

@@ -223,7 +223,7 @@ class ProtectionStatusBuilderTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                Set.of(),
+                Map.of(),
                 Map.of(),
                 PlacePermission.EVERYWHERE,
                 BackupView.NONE,

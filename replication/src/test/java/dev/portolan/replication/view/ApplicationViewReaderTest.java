@@ -19,13 +19,17 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.volume.GooseKind;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.workload.ResourceInterpreter;
 import dev.portolan.replication.fake.FakeEpochs;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -121,6 +125,59 @@ final class ApplicationViewReaderTest {
         outOfSync.add(SECOND);
 
         assertThat(reader.readCached(APPLICATION)).isEmpty();
+    }
+
+    @Test
+    void aCustomWorkloadHasTheClaimsOfItsStatefulSetUntilItsInterpreterGoes()
+            throws InterruptedException {
+        ProtectedApplication application = protectGoose();
+        assertThat(reader.read(application).view().groups())
+                .flatMap(ApplicationView.GroupView::claims)
+                .extracting(VolumeGroup.ClaimStorage::claim)
+                .containsExactly("data-goose-db-0", "data-goose-db-1");
+
+        store.write(new Write.Delete(ResourceInterpreter.key(GooseKind.TYPE), Optional.empty()));
+        assertThat(reader.read(application).view().vetoOfMoveTo(FIRST).orElseThrow())
+                .contains("cannot be fenced without a ResourceInterpreter");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    disk   | "other" | an override changes the claims in m0
+                    paused | true    | it is paused
+                    """)
+    void noMoveGoesWhereAnOverrideTakesACustomWorkloadOutOfItsProtection(
+            String field, String value, String reason) throws InterruptedException {
+        ProtectedApplication application = protectGoose();
+        create(
+                ResourceType.OVERRIDE_POLICIES,
+                Document.parse(
+                        """
+                        {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "db"},
+                         "spec": {"resourceSelectors": [{"apiVersion": "example.com/v1", "kind": "Goose"}],
+                          "overrides": [{"name": "edit", "clusters": {"clusterNames": ["m0"]},
+                           "jsonPatch": [{"op": "add", "path": "/spec/%s", "value": %s}]}]}}
+                        """
+                                .formatted(field, value)));
+
+        ApplicationView view = reader.read(application).view();
+
+        assertThat(view.vetoOfMoveTo(FIRST).orElseThrow()).contains(reason);
+        assertThat(view.vetoOfMoveTo(SECOND)).isEmpty();
+    }
+
+    private ProtectedApplication protectGoose() {
+        create(ResourceType.CUSTOM_RESOURCE_DEFINITIONS, GooseKind.DEFINITION);
+        create(ResourceType.RESOURCE_INTERPRETERS, GooseKind.INTERPRETER);
+        create(GooseKind.TYPE, GooseKind.GOOSE);
+        return ProtectedApplication.read(GooseKind.APPLICATION);
+    }
+
+    private void create(ResourceType type, Document object) {
+        store.write(Write.create(new ResourceKey(type, object.namespace(), object.name()), object));
     }
 
     private Map<ClusterName, MemberCluster> members() throws InterruptedException {

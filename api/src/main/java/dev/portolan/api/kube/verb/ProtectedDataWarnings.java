@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.MemberHoldings;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ProtectedWorkloads;
 import dev.portolan.model.volume.RetainedCopy;
 
 import java.util.List;
@@ -92,10 +93,10 @@ final class ProtectedDataWarnings {
 
     private boolean mounts(StoredObject application, String claim) {
         try {
-            return store.getLocal(ProtectedApplication.read(application.content()).workloadKey())
+            return ProtectedWorkloads.in(store)
+                    .find(ProtectedApplication.read(application.content()))
                     .filter(workload ->
-                            workload.content()
-                                    .at("spec", "template", "spec", "volumes")
+                            workload.at("spec", "template", "spec", "volumes")
                                     .findValuesAsText("claimName")
                                     .contains(claim))
                     .isPresent();

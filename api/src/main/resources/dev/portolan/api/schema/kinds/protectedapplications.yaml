@@ -35,7 +35,7 @@ spec:
               required: [policyRef, workload]
               properties:
                 policyRef: {type: string, description: The name of a ReplicationPolicy.}
-                workload: {$ref: dev.portolan.Workload, description: The StatefulSet or Deployment that writes the volumes.}
+                workload: {$ref: dev.portolan.Workload, description: "The StatefulSet, Deployment or custom workload that writes the volumes."}
                 groups:
                   type: array
                   description: Groups of volumes that are snapshotted, replicated and failed over together. Defaults to one group named default with all claims. Each pod of a StatefulSet is snapshotted separately.

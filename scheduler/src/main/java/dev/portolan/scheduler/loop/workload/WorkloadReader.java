@@ -105,6 +105,8 @@ public record WorkloadReader(
         List<NodeConstraints.Part> parts =
                 interpreter.map(custom -> custom.parts(object)).orElse(List.of());
         PodTraits traits = traits(object, pods, interpreter);
+        Document claimOwner =
+                interpreter.flatMap(custom -> custom.statefulSet(object)).orElse(object);
         var workload =
                 new Workload(
                         WorkloadRef.of(object),
@@ -115,7 +117,7 @@ public record WorkloadReader(
                                                 .map(custom -> custom.replicas(object))
                                                 .orElseGet(() -> builtInReplicas(object)))
                                 : 0,
-                        StatefulSetOrdinals.start(object),
+                        StatefulSetOrdinals.start(claimOwner),
                         WorkloadRef.of(object).isStatefulSet()
                                 ? StatefulSetOrdinals.partition(object)
                                 : 0,
@@ -129,7 +131,7 @@ public record WorkloadReader(
                         // A stored definition follows its objects, so no member has to serve them
                         // yet.
                         customKind.isPresent() ? Set.of() : apisOf(object),
-                        hasPods ? volumes(object, references) : List.of(),
+                        hasPods ? volumes(claimOwner, references) : List.of(),
                         ServiceRef.calledBy(object),
                         ownServices.stream()
                                 .map(service -> new ServiceRef(service.namespace(), service.name()))
