@@ -1,6 +1,7 @@
 package dev.portolan.api.schema;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
@@ -16,6 +17,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 
 import dev.portolan.model.patch.JsonTreeLimits;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.RenewingJsonFactory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +40,13 @@ public final class BoundedParser {
     private static final int MAX_NUMBER_LENGTH = 100;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final JsonFactory JSON =
-            JsonFactory.builder()
-                    .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNameLength(4 * JsonTreeLimits.MAX_NAME_LENGTH)
-                                    .build())
-                    .build();
+            new RenewingJsonFactory(
+                    new JsonFactoryBuilder()
+                            .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
+                            .streamReadConstraints(
+                                    StreamReadConstraints.builder()
+                                            .maxNameLength(4 * JsonTreeLimits.MAX_NAME_LENGTH)
+                                            .build()));
     private static final YAMLFactory YAML = new YAMLFactory();
 
     private final JsonParser parser;

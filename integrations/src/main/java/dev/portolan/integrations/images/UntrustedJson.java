@@ -1,10 +1,12 @@
 package dev.portolan.integrations.images;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+
+import dev.portolan.model.resource.RenewingJsonFactory;
 
 import java.io.IOException;
 import java.util.Base64;
@@ -13,10 +15,12 @@ import java.util.Base64;
 final class UntrustedJson {
     private static final ObjectMapper MAPPER =
             new ObjectMapper(
-                    JsonFactory.builder()
-                            .streamReadConstraints(
-                                    StreamReadConstraints.builder().maxTokenCount(100_000).build())
-                            .build());
+                    new RenewingJsonFactory(
+                            new JsonFactoryBuilder()
+                                    .streamReadConstraints(
+                                            StreamReadConstraints.builder()
+                                                    .maxTokenCount(100_000)
+                                                    .build())));
 
     private UntrustedJson() {}
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Preconditions;
+import com.google.common.reflect.TypeToken;
 
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.resource.Document;
@@ -21,7 +22,6 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -87,7 +87,7 @@ public final class DocumentSerialization extends KubernetesSerialization {
         return type.cast(
                 new WatchEvent(
                         isStatus
-                                ? super.unmarshal(object.toString(), Status.class)
+                                ? convertValue(Json.read(object, Object.class), Status.class)
                                 : resourceOf(object),
                         event.text("type")));
     }
@@ -104,7 +104,10 @@ public final class DocumentSerialization extends KubernetesSerialization {
             Preconditions.checkArgument(
                     new JsonCost().of(bytes) <= JsonCost.MAX_OBJECT_BYTES,
                     "an object needs too much memory");
-            return super.unmarshal(new ByteArrayInputStream(Document.parse(bytes).toBytes()), type);
+            return (T)
+                    convertValue(
+                            Json.read(Json.readObject(bytes), Object.class),
+                            TypeToken.of(type.getType()).getRawType());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

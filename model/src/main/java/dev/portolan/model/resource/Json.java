@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -34,11 +35,11 @@ public final class Json {
             JsonMapper.builder(
                             // A shared buffer pool: virtual threads are too numerous and
                             // short-lived for thread-local buffers.
-                            JsonFactory.builder()
-                                    .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
-                                    // Estimates of a tree's size assume UTF-8 (RFC 8259).
-                                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
-                                    .build())
+                            new RenewingJsonFactory(
+                                    new JsonFactoryBuilder()
+                                            .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
+                                            // Estimates of a tree's size assume UTF-8 (RFC 8259).
+                                            .disable(JsonFactory.Feature.CHARSET_DETECTION)))
                     .withConfigOverride(String.class, Json::readAbsentAsEmpty)
                     .withConfigOverride(List.class, Json::readAbsentAsEmpty)
                     .withConfigOverride(Set.class, Json::readAbsentAsEmpty)

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -232,5 +233,23 @@ class PackedDocumentTest {
     void onlyUtf8IsParsed() {
         byte[] wide = "{\"a\":1}".getBytes(StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> Json.readObject(wide)).isInstanceOf(DocumentException.class);
+    }
+
+    @Test
+    void theParserForgetsFieldNames() {
+        var first = new WeakReference<>(parseLongName(0));
+        for (int i = 1; i < 1_000; i++) {
+            parseLongName(i);
+        }
+
+        System.gc();
+
+        assertThat(first.refersTo(null)).isTrue();
+    }
+
+    private static String parseLongName(int number) {
+        byte[] json =
+                ("{\"" + "x".repeat(40_000) + number + "\":0}").getBytes(StandardCharsets.UTF_8);
+        return Json.readObject(json).fieldNames().next();
     }
 }
