@@ -30,6 +30,7 @@ import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.Workload;
 
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -454,13 +455,18 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * Authorizes a delete if the write turns an existing object into a reservation. A reservation
-     * is a workload with an expiry annotation, and Portolan deletes it when that time passes.
+     * Authorizes a delete if the write turns an existing object into a reservation, or shortens
+     * one. A reservation is a workload with an expiry annotation, and Portolan deletes it when that
+     * time passes.
      */
     private void checkReservation(ObjectWrite write) {
         if (write.oldObject().isPresent()
-                && ReservationAnnotation.expiry(write.oldObject().get()).isEmpty()
-                && ReservationAnnotation.expiry(write.object()).isPresent()) {
+                && ReservationAnnotation.expiry(write.object())
+                        .filter(
+                                ReservationAnnotation.expiry(write.oldObject().get())
+                                                .orElse(Instant.MAX)
+                                        ::isAfter)
+                        .isPresent()) {
             require(
                     write,
                     "delete",

@@ -217,9 +217,9 @@ final class ProtectedWorkloadCheck implements AdmissionCheck {
 
     /** A StatefulSet's claim templates are immutable, but an operator replaces its StatefulSet. */
     private static Optional<StatusCause> replacedClaim(Optional<Protection> old, Protection next) {
-        Set<String> kept = Set.copyOf(ClaimFinder.templateClaims(next.workload()));
+        Set<String> kept = Set.copyOf(ClaimFinder.firstClaims(next.workload()));
         return old.filter(_ -> !next.application().spec().workload().isBuiltIn()).stream()
-                .flatMap(before -> ClaimFinder.templateClaims(before.workload()).stream())
+                .flatMap(before -> ClaimFinder.firstClaims(before.workload()).stream())
                 .filter(claim -> !kept.contains(claim))
                 .findFirst()
                 .map(claim ->

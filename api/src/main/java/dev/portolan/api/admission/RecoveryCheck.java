@@ -34,6 +34,7 @@ final class RecoveryCheck implements AdmissionCheck {
         }
         return input.hasType(ResourceType.PROTECTED_APPLICATIONS)
                         && input.object().has("spec", "dependsOn")
+                        && !input.keeps("spec")
                 ? reviewDependencies(input)
                 : Review.ALLOWED;
     }

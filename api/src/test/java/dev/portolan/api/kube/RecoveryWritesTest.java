@@ -60,6 +60,26 @@ final class RecoveryWritesTest {
     }
 
     @Test
+    void aStoredCycleBlocksNoChangeOfMetadata() {
+        for (String names : List.of("ab", "ba")) {
+            api.store(
+                    ResourceType.PROTECTED_APPLICATIONS,
+                    Namespace.of("default"),
+                    application(names.substring(0, 1))
+                            .replace(
+                                    "'policyRef'",
+                                    "'dependsOn':['" + names.charAt(1) + "'],'policyRef'")
+                            .replace(
+                                    "'metadata':{",
+                                    "'apiVersion':'portolan.dev/v1alpha1','kind':'ProtectedApplication','metadata':{'namespace':'default',"));
+        }
+        String path = PORTOLAN_API + "protectedapplications/a";
+
+        api.expect(422, "root", "PATCH", path, "{'spec':{'policyRef':'q'}}");
+        api.expect(200, "root", "PATCH", path, "{'metadata':{'labels':{'a':'b'}}}");
+    }
+
+    @Test
     void dependenciesMayNotFormACycle() {
         String applications = PORTOLAN_API + "protectedapplications";
         api.expect(201, "root", "POST", applications, application("db"));
