@@ -29,6 +29,11 @@ public final class RenewingJsonFactory extends JsonFactory {
     }
 
     @Override
+    public JsonFactory copy() {
+        return new RenewingJsonFactory(new JsonFactoryBuilder(this));
+    }
+
+    @Override
     public JsonParser createParser(byte[] json) throws IOException {
         return createParser(json, 0, json.length);
     }
