@@ -72,14 +72,21 @@ public final class ClaimFinder {
                 .toList();
     }
 
-    /**
-     * Returns the names of the claims that a StatefulSet's first pod gets from its claim templates.
-     */
-    public static List<String> templateClaims(Document statefulSet) {
-        return statefulSet.items("spec", "volumeClaimTemplates").stream()
-                .map(template -> claimName(statefulSet, template, 0))
+    /** Returns the sorted names of all claims that a StatefulSet's first pod mounts. */
+    public static List<String> firstClaims(Document statefulSet) {
+        return Stream.concat(
+                        statefulSet.items("spec", "volumeClaimTemplates").stream()
+                                .map(template -> claimName(statefulSet, template, 0)),
+                        sharedNames(statefulSet))
                 .sorted()
                 .toList();
+    }
+
+    private static Stream<String> sharedNames(Document workload) {
+        return workload.items("spec", "template", "spec", "volumes").stream()
+                .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
+                .filter(name -> !name.isEmpty())
+                .distinct();
     }
 
     private static String claimName(Document statefulSet, JsonNode template, int index) {
@@ -101,10 +108,7 @@ public final class ClaimFinder {
     }
 
     private Stream<ClaimStorage> shared() {
-        return workload.items("spec", "template", "spec", "volumes").stream()
-                .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
-                .filter(name -> !name.isEmpty())
-                .distinct()
+        return sharedNames(workload)
                 .map(name -> {
                     JsonNode claim =
                             claimLookup

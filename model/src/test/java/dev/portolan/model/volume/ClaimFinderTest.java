@@ -1,5 +1,6 @@
 package dev.portolan.model.volume;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.resource.Document;
@@ -42,5 +43,17 @@ class ClaimFinderTest {
                         new ClaimFinder(statefulSet, 200, _ -> Optional.empty())
                                 .claimsOfPod(0, LabelSelector.EVERYTHING))
                 .hasMessageContaining("400 volumes; at most 256");
+    }
+
+    @Test
+    void theFirstPodsClaimsIncludeThoseThatItsTemplateNames() {
+        Document workload =
+                Document.parse(
+"""
+{"metadata": {"name": "db"}, "spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}],
+ "template": {"spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "a"}}]}}}}
+""");
+
+        assertThat(ClaimFinder.firstClaims(workload)).containsExactly("a", "data-db-0");
     }
 }

@@ -11,6 +11,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
@@ -153,7 +154,7 @@ record StaleProtection(ReplicationControllers.Ports ports, Duration interval, Te
                 if (found.isEmpty() && !terms.witnesses().isEmpty()) {
                     unsure.add(other);
                 }
-            } catch (MemberException _) {
+            } catch (MemberException | DocumentException _) {
                 unsure.add(other);
             }
         }

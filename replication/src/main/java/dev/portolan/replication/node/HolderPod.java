@@ -14,6 +14,7 @@ import dev.portolan.replication.agent.GroupClaims;
 
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The idle pod that makes the kubelet mount a group's claims after the workload has left the
@@ -25,10 +26,12 @@ public record HolderPod(String node, String image) {
     public static final String TRIAL_PREFIX = "portolan-trial-";
 
     private static final String NAME_PREFIX = "portolan-holder-";
+    private static final Pattern NAME =
+            Pattern.compile(NAME_PREFIX + "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final String LABEL = "portolan.dev/volume-holder";
 
     static boolean is(Document pod) {
-        return pod.name().startsWith(NAME_PREFIX) && !GateContainer.isIn(pod);
+        return NAME.matcher(pod.name()).matches() && !GateContainer.isIn(pod);
     }
 
     static boolean isOfTrial(Document pod) {

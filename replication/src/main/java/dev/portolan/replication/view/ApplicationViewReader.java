@@ -355,7 +355,7 @@ public final class ApplicationViewReader {
         }
         Overrides all = copies.overridesOf(workload, placement);
         Map<ClusterName, String> reasons = new HashMap<>();
-        if (isBuiltIn ? all.setsOrdinals() : all.hasRules()) {
+        if (all.hasRules()) {
             clusters.forEach((name, member) -> {
                 if (all.apply(workload, member) instanceof OverrideResult.Applied(Document copy)) {
                     changeOfClaims(application, workload, copy, name)
@@ -386,9 +386,9 @@ public final class ApplicationViewReader {
                                     + member
                                     + ", so its pods would start on empty ones")
                     .filter(_ ->
-                            !ClaimFinder.templateClaims(workloads.asBuiltIn(application, copy))
+                            !ClaimFinder.firstClaims(workloads.asBuiltIn(application, copy))
                                     .equals(
-                                            ClaimFinder.templateClaims(
+                                            ClaimFinder.firstClaims(
                                                     workloads.asBuiltIn(application, workload))));
         } catch (DocumentException e) {
             return Optional.of("with the overrides for " + member + ", " + e.problem());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,5 +45,14 @@ final class LocalPodTest {
                                         "in pod db-0, the init container early can write the claims"
                                                 + " before portolan-gate")
                                 .filter(_ -> unguarded));
+    }
+
+    @Test
+    void aPodOfAWorkloadThatIsNamedLikeAHolderIsNone() {
+        assertThat(
+                        HolderPod.is(
+                                Document.parse(
+                                        "{\"metadata\": {\"name\": \"portolan-holder-db-0\"}}")))
+                .isFalse();
     }
 }
