@@ -30,14 +30,6 @@ public record ClusterEndpoint(
     public String label() {
         return endpoint.hostname()
                 .filter(name -> !name.isEmpty())
-                .orElseGet(() -> labelOf(endpoint.address()));
-    }
-
-    /**
-     * Returns an address as a DNS label. As in CoreDNS, a trailing {@code ::} becomes {@code --0}.
-     */
-    public static String labelOf(String address) {
-        String label = address.replace('.', '-').replace(':', '-');
-        return label.endsWith("-") ? label + "0" : label;
+                .orElseGet(() -> ServiceEndpoint.labelOf(endpoint.address()));
     }
 }

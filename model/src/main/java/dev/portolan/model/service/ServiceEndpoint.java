@@ -26,4 +26,12 @@ public record ServiceEndpoint(
     public ServiceEndpoint(String address, Optional<String> hostname, boolean ready) {
         this(address, hostname, ready, "", "", List.of());
     }
+
+    /**
+     * Returns an address as a DNS label. As in CoreDNS, a trailing {@code ::} becomes {@code --0}.
+     */
+    public static String labelOf(String address) {
+        String label = address.replace('.', '-').replace(':', '-');
+        return label.endsWith("-") ? label + "0" : label;
+    }
 }

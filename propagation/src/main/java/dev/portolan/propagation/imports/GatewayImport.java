@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 
-import dev.portolan.discovery.service.ClusterEndpoint;
 import dev.portolan.members.gateway.GatewayObjects;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -250,7 +249,7 @@ final class GatewayImport {
                 // DNS would name a pod without a host name after its address here.
                 Optional<String> hostname =
                         pod.hostname()
-                                .or(() -> Optional.of(ClusterEndpoint.labelOf(pod.address())));
+                                .or(() -> Optional.of(ServiceEndpoint.labelOf(pod.address())));
                 importer
                         .allocatedService(ImportNames.routeKey(ResourceType.SERVICES, name))
                         .stream()

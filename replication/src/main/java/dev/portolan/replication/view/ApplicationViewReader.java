@@ -363,7 +363,7 @@ public final class ApplicationViewReader {
                 }
             });
         }
-        return reasons;
+        return Map.copyOf(reasons);
     }
 
     private Optional<String> changeOfClaims(

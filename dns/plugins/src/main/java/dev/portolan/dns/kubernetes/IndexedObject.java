@@ -1,9 +1,9 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.service.ClusterEndpoint;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import java.net.InetAddress;
@@ -149,7 +149,7 @@ public sealed interface IndexedObject {
             }
             return usePodNames && !pod.isEmpty() && pod.length() <= MAX_LABEL_LENGTH
                     ? pod
-                    : ClusterEndpoint.labelOf(addressText);
+                    : ServiceEndpoint.labelOf(addressText);
         }
     }
 
