@@ -24,35 +24,6 @@ import java.util.Set;
  * second.
  */
 public final class JournalOperator {
-    private static final String CLAIM =
-            """
-            apiVersion: v1
-            kind: PersistentVolumeClaim
-            metadata: {name: data-%s-0}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
-            """;
-    private static final String POD =
-            """
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: %1$s-0, labels: {journal: %1$s, generation: "%3$d"}}
-            spec:
-              terminationGracePeriodSeconds: 1
-              initContainers: [{name: prepare, image: "busybox:1", command: ["true"]}, %4$s]
-              containers:
-                - name: main
-                  image: busybox:1
-                  command:
-                    - sh
-                    - -c
-                    - |
-                      [ -s /data/name ] || { cat /proc/sys/kernel/random/uuid >/data/name; sync /data/name; }
-                      while sleep 1; do echo "$(date +%%s)000000 $(cat /data/name)" >>/commits/%2$s; done
-                  volumeMounts: [{name: data, mountPath: /data}, {name: commits, mountPath: /commits}]
-              volumes:
-                - {name: data, persistentVolumeClaim: {claimName: data-%1$s-0}}
-                - {name: commits, hostPath: {path: /tmp/commits, type: DirectoryOrCreate}}
-            """;
 
     private final KubernetesClient client = new KubernetesClientBuilder().build();
     private final Set<String> readyPods = new HashSet<>();
@@ -81,16 +52,46 @@ public final class JournalOperator {
         List<Map<String, Object>> extra =
                 Objects.requireNonNullElse(journal.get("spec", "pod", "before"), List.of());
         String containers = client.getKubernetesSerialization().asJson(extra);
-        HasMetadata claim = ensure(journal, CLAIM.formatted(name));
+        HasMetadata claim =
+                ensure(
+                        journal,
+                        """
+                        apiVersion: v1
+                        kind: PersistentVolumeClaim
+                        metadata: {name: data-%s-0}
+                        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
+                        """
+                                .formatted(name));
         var pod =
                 (Pod)
                         ensure(
                                 journal,
-                                POD.formatted(
-                                        name,
-                                        client.getNamespace(),
-                                        generation,
-                                        containers.substring(1, containers.length() - 1)));
+                                """
+                                apiVersion: v1
+                                kind: Pod
+                                metadata: {name: %1$s-0, labels: {journal: %1$s, generation: "%3$d"}}
+                                spec:
+                                  terminationGracePeriodSeconds: 1
+                                  initContainers: [{name: prepare, image: "busybox:1", command: ["true"]}, %4$s]
+                                  containers:
+                                    - name: main
+                                      image: busybox:1
+                                      command:
+                                        - sh
+                                        - -c
+                                        - |
+                                          [ -s /data/name ] || { cat /proc/sys/kernel/random/uuid >/data/name; sync /data/name; }
+                                          while sleep 1; do echo "$(date +%%s)000000 $(cat /data/name)" >>/commits/%2$s; done
+                                      volumeMounts: [{name: data, mountPath: /data}, {name: commits, mountPath: /commits}]
+                                  volumes:
+                                    - {name: data, persistentVolumeClaim: {claimName: data-%1$s-0}}
+                                    - {name: commits, hostPath: {path: /tmp/commits, type: DirectoryOrCreate}}
+                                """
+                                        .formatted(
+                                                name,
+                                                client.getNamespace(),
+                                                generation,
+                                                containers.substring(1, containers.length() - 1)));
         if (pod.isMarkedForDeletion()) {
             return;
         }
