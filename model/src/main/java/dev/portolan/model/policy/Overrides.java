@@ -265,9 +265,10 @@ public record Overrides(
                 .anyMatch(path -> mayBeCustom(object) || REPLICAS_PATH.matcher(path).matches());
     }
 
-    /** Returns true if a patch numbers the pods of a StatefulSet. */
+    /** Returns true if a patch may number the pods of a StatefulSet. */
     public boolean setsOrdinals() {
-        return writtenPaths().anyMatch(path -> path.startsWith("/spec/ordinals"));
+        return writtenPaths()
+                .anyMatch(path -> path.equals("/spec") || path.startsWith("/spec/ordinals"));
     }
 
     /** Returns true if a patch may make the pods mount a PersistentVolumeClaim. */

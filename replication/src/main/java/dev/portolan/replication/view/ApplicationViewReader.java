@@ -355,7 +355,7 @@ public final class ApplicationViewReader {
         }
         Overrides all = copies.overridesOf(workload, placement);
         Map<ClusterName, String> reasons = new HashMap<>();
-        if (all.hasRules()) {
+        if (isBuiltIn ? all.setsOrdinals() : all.hasRules()) {
             clusters.forEach((name, member) -> {
                 if (all.apply(workload, member) instanceof OverrideResult.Applied(Document copy)) {
                     changeOfClaims(application, workload, copy, name)
