@@ -30,7 +30,6 @@ import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.Workload;
 
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -461,12 +460,7 @@ public final class WriteAuthorizer {
      */
     private void checkReservation(ObjectWrite write) {
         if (write.oldObject().isPresent()
-                && ReservationAnnotation.expiry(write.object())
-                        .filter(
-                                ReservationAnnotation.expiry(write.oldObject().get())
-                                                .orElse(Instant.MAX)
-                                        ::isAfter)
-                        .isPresent()) {
+                && ReservationAnnotation.hastensDeletion(write.oldObject().get(), write.object())) {
             require(
                     write,
                     "delete",

@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.util.HashMap;
 import java.util.List;
@@ -41,10 +42,21 @@ final class PropagationAnnotationCheck implements AdmissionCheck {
                         "must be " + String.join(" or ", allowed.getValue()));
             }
         }
+        if (newValue(input, ReservationAnnotation.UNTIL_ANNOTATION).isPresent()
+                && !ReservationAnnotation.appliesTo(keyOf(input))) {
+            return Review.invalid(
+                    "metadata.annotations[" + ReservationAnnotation.UNTIL_ANNOTATION + "]",
+                    "this object cannot be a reservation; annotate a workload");
+        }
         return newValue(input, PropagationAnnotations.START_AFTER)
                 .flatMap(_ -> startOrderProblem(input))
                 .map(problem -> Review.invalid(StartAfter.FIELD, problem))
                 .orElse(Review.ALLOWED);
+    }
+
+    private static ResourceKey keyOf(Input input) {
+        return new ResourceKey(
+                input.kind().type(), input.object().namespace(), input.object().name());
     }
 
     private static Optional<String> newValue(Input input, String annotation) {
@@ -63,9 +75,7 @@ final class PropagationAnnotationCheck implements AdmissionCheck {
         } catch (DocumentException e) {
             return Optional.of(e.problem());
         }
-        var start =
-                new ResourceKey(
-                        input.kind().type(), input.object().namespace(), input.object().name());
+        var start = keyOf(input);
         Map<ResourceType, Map<String, Document>> listed = new HashMap<>();
         return StartAfter.findCycle(
                         start, key -> key.equals(start) ? own : prerequisites(key, input, listed))

@@ -80,7 +80,7 @@ final class TenantWritesTest {
         api.expect(403, "edda", "PUT", POLICY, policy("v1", "Secret", ""));
         api.expect(403, "edda", "DELETE", POLICY, "");
         api.expect(403, "edda", "DELETE", POLICIES, "");
-        api.expect(403, "edda", "PATCH", POLICY, annotation("reserved-until"));
+        api.expect(422, "edda", "PATCH", POLICY, annotation("reserved-until"));
         api.expect(403, "ada", "DELETE", PORTOLAN_API + "placementquotas/q", "");
     }
 
@@ -467,7 +467,21 @@ final class TenantWritesTest {
                 "PATCH",
                 members + "/fra",
                 "{'spec':{'credentialsRef':{'name':'lon'}}}");
-        api.expect(403, "edda", "PATCH", members + "/fra", annotation("reserved-until"));
+        api.expect(422, "edda", "PATCH", members + "/fra", annotation("reserved-until"));
+    }
+
+    @Test
+    void makingAnObjectExpireSoonerNeedsTheVerbDelete() {
+        String maps = "/api/v1/namespaces/default/configmaps";
+        String until =
+                "{'metadata':{'annotations':{'portolan.dev/reserved-until':'%d-01-01T00:00:00Z'}}}";
+        api.expect(201, "root", "POST", maps, "{'metadata':{'name':'a'}}");
+        grant("pat", "patch", "configmaps", BINDINGS);
+
+        api.expect(403, "pat", "PATCH", maps + "/a", until.formatted(2100));
+        api.expect(200, "edda", "PATCH", maps + "/a", until.formatted(2100));
+        api.expect(200, "pat", "PATCH", maps + "/a", until.formatted(2101));
+        api.expect(403, "pat", "PATCH", maps + "/a", until.formatted(2099));
     }
 
     @ParameterizedTest

@@ -58,6 +58,16 @@ class WriteIntegrityTest {
     }
 
     @Test
+    void aNamespaceCannotExpireAsAReservation() {
+        api.expect(
+                422,
+                "root",
+                "POST",
+                "/api/v1/namespaces",
+                "{'metadata':{'name':'brief','annotations':{'portolan.dev/reserved-until':'x'}}}");
+    }
+
+    @Test
     void anUpdateDoesNotRemoveATerminatingNamespaceThatHasObjects() {
         api.delete(SHOP, "");
         patch(SHOP, "{'metadata':{'labels':{'a':'c'}}}");

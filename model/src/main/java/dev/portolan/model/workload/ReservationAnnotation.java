@@ -1,6 +1,9 @@
 package dev.portolan.model.workload;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -16,6 +19,18 @@ public final class ReservationAnnotation {
     public static final String UNTIL_ANNOTATION = "portolan.dev/reserved-until";
 
     private ReservationAnnotation() {}
+
+    /** Returns false for the objects whose deletion needs more than a write to the store. */
+    public static boolean appliesTo(ResourceKey key) {
+        return !key.namespace().isNone()
+                && !key.namespace().equals(Namespace.SYSTEM)
+                && !key.type().group().equals(ResourceType.PORTOLAN_GROUP);
+    }
+
+    /** Returns true if an update makes an object expire, or expire sooner. */
+    public static boolean hastensDeletion(Document before, Document after) {
+        return expiry(after).filter(expiry(before).orElse(Instant.MAX)::isAfter).isPresent();
+    }
 
     /**
      * Returns the expiry time; empty if the object is not a reservation. An invalid time counts as

@@ -78,9 +78,9 @@ final class ExpiringObjects {
     private static Optional<Expiry> expiryOf(StoredObject object) {
         Document content = object.content();
         return ReservationAnnotation.expiry(content)
-                .or(() ->
-                        JobOutcome.expiry(object)
-                                .filter(_ -> content.at("metadata", "finalizers").isEmpty()))
+                .filter(_ -> ReservationAnnotation.appliesTo(object.key()))
+                .or(() -> JobOutcome.expiry(object))
+                .filter(_ -> content.at("metadata", "finalizers").isEmpty())
                 .map(at ->
                         new Expiry(
                                 at, new SchedulingEffect.Delete(object.key(), object.revision())));

@@ -148,9 +148,7 @@ public final class DynamicAdmissionStage {
                                     old);
             admission.validate(write(request, next.node(), served, old));
             // The scheduler deletes a reservation when it expires.
-            old.filter(stored ->
-                            ReservationAnnotation.expiry(stored.content()).isEmpty()
-                                    && ReservationAnnotation.expiry(next).isPresent())
+            old.filter(stored -> ReservationAnnotation.hastensDeletion(stored.content(), next))
                     .ifPresent(stored ->
                             admitDelete(
                                     request,
