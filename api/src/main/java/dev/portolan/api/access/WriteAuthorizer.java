@@ -9,6 +9,7 @@ import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.autoscale.ScaleTarget;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.cluster.SecretReference;
 import dev.portolan.model.control.NodeCertificates;
@@ -219,6 +220,9 @@ public final class WriteAuthorizer {
         }
         if (VolumeGroup.isLeaseKey(key)) {
             requireClusterAdmin(caller, key, LEASE_IS_RESERVED);
+        }
+        if (key.equals(ControlState.TUNNEL_LEASE)) {
+            requireClusterAdmin(caller, key, "the control nodes find their leader with it");
         }
         if (key.equals(RevocationList.KEY) || key.equals(RevocationList.VOLUME_AGENTS_KEY)) {
             requireClusterAdmin(caller, key, "it lists the revoked certificates");

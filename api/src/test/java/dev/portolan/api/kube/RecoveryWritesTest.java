@@ -427,6 +427,7 @@ final class RecoveryWritesTest {
         String lease = "{'metadata':{'name':'volume-default.db-default'}}";
 
         api.expect(201, "edda", "POST", LEASES, "{'metadata':{'name':'controller'}}");
+        api.expect(403, "edda", "POST", LEASES, "{'metadata':{'name':'portolan-tunnels'}}");
         api.expect(403, "edda", "POST", LEASES, lease);
         api.expect(403, "root", "POST", LEASES, lease);
         api.store(ResourceType.LEASES, Namespace.SYSTEM, lease);

@@ -6,16 +6,15 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.net.HostPort;
 import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
@@ -49,8 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class LeaderRelay {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRelay.class);
-    private static final ResourceKey LEASE =
-            new ResourceKey(ResourceType.LEASES, Namespace.SYSTEM, "portolan-tunnels");
+    private static final ResourceKey LEASE = ControlState.TUNNEL_LEASE;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_CONNECTIONS = 4096;
 

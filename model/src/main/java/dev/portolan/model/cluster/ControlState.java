@@ -6,6 +6,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -29,6 +30,10 @@ import java.util.Optional;
 public record ControlState(Spec spec, Status status) implements ControlStateBuilder.With {
     public static final String KIND = "ControlState";
     public static final ResourceKey KEY = ResourceKey.of(ResourceType.CONTROL_STATES, "federation");
+
+    /** The Lease that names the node at which the tunnels of pull-mode members end. */
+    public static final ResourceKey TUNNEL_LEASE =
+            new ResourceKey(ResourceType.LEASES, Namespace.SYSTEM, "portolan-tunnels");
 
     /** The entry of {@link Spec#takeOver} that selects every newer or unknown copy. */
     public static final String ALL = "*";

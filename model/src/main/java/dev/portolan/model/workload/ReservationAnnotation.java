@@ -20,11 +20,15 @@ public final class ReservationAnnotation {
 
     private ReservationAnnotation() {}
 
-    /** Returns false for the objects whose deletion needs more than a write to the store. */
+    /**
+     * Returns false for the objects whose deletion needs more than a write to the store, or further
+     * rights.
+     */
     public static boolean appliesTo(ResourceKey key) {
         return !key.namespace().isNone()
                 && !key.namespace().equals(Namespace.SYSTEM)
-                && !key.type().group().equals(ResourceType.PORTOLAN_GROUP);
+                && !key.type().group().equals(ResourceType.PORTOLAN_GROUP)
+                && !key.type().group().endsWith(".kubefed.io");
     }
 
     /** Returns true if an update makes an object expire, or expire sooner. */
