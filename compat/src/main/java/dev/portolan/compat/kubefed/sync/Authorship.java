@@ -8,6 +8,7 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.access.RuleResolver;
@@ -87,7 +88,11 @@ final class Authorship {
                 .map(Authorship::placerOf)
                 .filter(earlier -> !earlier.user().equals(write.caller().user()))
                 .map(earlier ->
-                        withFewerMembers(earlier, write.caller(), namespace, rules)
+                        (lendsRightsToOverrides(write, earlier, rules)
+                                        ? withFewerMembers(
+                                                write.caller(), earlier, namespace, rules)
+                                        : withFewerMembers(
+                                                earlier, write.caller(), namespace, rules))
                                 .orElseThrow(() ->
                                         new ApiException(
                                                 403,
@@ -100,8 +105,19 @@ final class Authorship {
                 .orElse(write.caller());
     }
 
+    /** Returns true if an administrator edits an object that has another user's overrides. */
+    private static boolean lendsRightsToOverrides(
+            ObjectWrite write, UserIdentity earlier, RuleResolver rules) {
+        return write.oldObject().filter(old -> !old.at("spec", "overrides").isEmpty()).isPresent()
+                && !earlier.inAdministratorsGroup()
+                && (write.caller().inAdministratorsGroup()
+                        || rules.grants(write.caller(), Namespace.NONE)
+                                .anyMatch(grant ->
+                                        grant.rule().allows(AccessRequest.Resource.EVERYTHING)));
+    }
+
     /**
-     * Returns the user who writes a policy that stems from a federated object and its preference:
+     * * Returns the user who writes a policy that stems from a federated object and its preference:
      * the author who may use fewer members, so that neither borrows those of the other. Between
      * equals it is the object's, whose overrides the policy carries.
      *

@@ -198,6 +198,37 @@ class KubeFedAdmissionIT extends KubeFedFixture {
     }
 
     @Test
+    void anAdministratorsEditDoesNotAdoptTheOverridesOfAUserWithTheSameClusters() {
+        String object = FEDERATED + "federatedconfigmaps/a";
+        String policy = POLICIES + "federatedconfigmap-a";
+        String bindings = RBAC + "namespaces/default/rolebindings";
+        api.expect(201, "root", "POST", bindings, binding("ann", "edit"));
+        api.expect(
+                201,
+                "root",
+                "POST",
+                bindings,
+                binding("ann", "portolan:place").replaceFirst("'ann'", "'place'"));
+        api.expect(201, "ann", "POST", FEDERATED + "federatedconfigmaps", federated("a", DATA));
+        api.expect(
+                200,
+                "ann",
+                "PATCH",
+                object,
+                "{'spec': {'overrides': [{'clusterName': 'later', 'clusterOverrides': [{'path':"
+                        + " '/data/k', 'value': 'x'}]}]}}");
+        api.expect(
+                200, "root", "PATCH", object, "{'spec': {'template': {'data': {'k': 'first'}}}}");
+        awaitField(CONFIG_MAP, "/data/k", "'first'");
+        awaitCode(policy, 200);
+
+        api.expect(200, "ann", "DELETE", policy, "");
+
+        awaitCode(policy, 200);
+        assertThat(api.get(policy).text("status", "author", "user")).isEqualTo("ann");
+    }
+
+    @Test
     void anAdministratorsEditLendsNoClustersWithoutATakeOver() {
         String object = FEDERATED + "federatedconfigmaps/a";
         String policy = POLICIES + "federatedconfigmap-a";
