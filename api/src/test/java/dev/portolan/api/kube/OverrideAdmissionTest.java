@@ -222,6 +222,47 @@ final class OverrideAdmissionTest {
     }
 
     @Test
+    void noOverrideIsTriedOnTheCredentialsOfMembers() {
+        String namespace = "kube-federation-system";
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/api/v1/namespaces",
+                "{'metadata':{'name':'" + namespace + "'}}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/api/v1/namespaces/" + namespace + "/secrets",
+                "{'metadata':{'name':'alpha'},'data':{'token':'c2VjcmV0'}}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/apis/rbac.authorization.k8s.io/v1/clusterroles",
+                "{'metadata':{'name':'o'},'rules':[{'verbs':['create','patch'],'apiGroups':['*'],'resources':['secrets','clusteroverridepolicies']}]}");
+        api.expect(
+                201,
+                "root",
+                "POST",
+                "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+                TenantManifests.binding("olga", "o"));
+
+        api.expect(
+                201,
+                "olga",
+                "POST",
+                "/apis/portolan.dev/v1alpha1/clusteroverridepolicies",
+"""
+{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'apiVersion':'v1','kind':'Secret','namespace':'%s'}],
+ 'overrides':[{'name':'x','jsonPatch':[{'op':'add','path':'/spec','value':{}},
+  {'op':'add','path':'/spec/priorityClassName','valueExpression':'object.data.token'}]}]}}
+"""
+                        .formatted(namespace));
+    }
+
+    @Test
     void anOverrideNeedsTheRightToPatchWhatItChanges() {
         grant("paul", "'create'", "'placementpolicies','deployments'");
         String tag = policy("p", "'images':[{'tag':'2'}]", "");

@@ -189,6 +189,8 @@ final class OverrideAdmission {
         for (ServedKind kind : selectedKinds(selectors)) {
             if (kind.namespaced() || namespace.isNone()) {
                 objects.list(kind.type(), namespace).stream()
+                        // These get no copies, and an error could quote them.
+                        .filter(object -> !Namespace.WITH_CREDENTIALS.contains(object.namespace()))
                         .filter(object ->
                                 !RolloutSnapshot.isKey(
                                         new ResourceKey(
