@@ -331,7 +331,7 @@ public record ApplicationView(
      */
     public Optional<String> placementBarrierTo(ClusterName member) {
         return verdicts.isEmpty()
-                ? Optional.of("no policy places the workload")
+                ? Optional.of("the workload is gone, or no policy places it")
                 : Optional.ofNullable(verdicts.get(member))
                         .filter(PlacementVerdict::isBarred)
                         .map(PlacementVerdict::reason);

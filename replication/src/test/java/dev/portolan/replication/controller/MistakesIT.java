@@ -138,6 +138,7 @@ class MistakesIT {
     void aDeletedWorkloadLeavesTheSnapshotsAsTheyAre() {
         federation.remove(ReplicationTestbed.WORKLOAD);
 
+        awaitStatus(federation, status -> status.reason().contains("its snapshots are kept"));
         assertThat(awaitPhase("Degraded")).contains("the workload is gone");
         assertThat(federation.conditionReasons()).doesNotContain("DataShrank");
     }
