@@ -35,21 +35,6 @@ class ProtectedOperatorIT {
     private static final String KIND = "journals.operator.example.com";
     private static final List<String> MEMBERS = List.of("alpha", "beta");
     private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final String PERMISSIONS =
-            """
-            apiVersion: rbac.authorization.k8s.io/v1
-            kind: ClusterRole
-            metadata: {name: %1$s, labels: {portolan.dev/aggregate-to-member: "true"}}
-            rules:
-              - {apiGroups: [operator.example.com], resources: [journals], verbs: [get, list, watch, create, patch, delete]}
-              - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], resourceNames: [%1$s], verbs: [create, patch]}
-            ---
-            apiVersion: rbac.authorization.k8s.io/v1
-            kind: ClusterRoleBinding
-            metadata: {name: %1$s}
-            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-            subjects: [{kind: ServiceAccount, name: default, namespace: %2$s}]
-            """;
     private static final String APPLICATION =
             """
             apiVersion: portolan.dev/v1alpha1
@@ -79,7 +64,24 @@ class ProtectedOperatorIT {
     void install(@TempDir Path files) throws IOException {
         federation.installVolumeAgents();
         for (String member : MEMBERS) {
-            federation.member(member).apply(PERMISSIONS.formatted(KIND, namespace.name()));
+            federation
+                    .member(member)
+                    .apply(
+                            """
+                            apiVersion: rbac.authorization.k8s.io/v1
+                            kind: ClusterRole
+                            metadata: {name: %1$s, labels: {portolan.dev/aggregate-to-member: "true"}}
+                            rules:
+                              - {apiGroups: [operator.example.com], resources: [journals], verbs: [get, list, watch, create, patch, delete]}
+                              - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], resourceNames: [%1$s], verbs: [create, patch]}
+                            ---
+                            apiVersion: rbac.authorization.k8s.io/v1
+                            kind: ClusterRoleBinding
+                            metadata: {name: %1$s}
+                            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
+                            subjects: [{kind: ServiceAccount, name: default, namespace: %2$s}]
+                            """
+                                    .formatted(KIND, namespace.name()));
         }
         try (var jar = new ZipOutputStream(Files.newOutputStream(files.resolve("operator.jar")))) {
             String name = JournalOperator.class.getName().replace('.', '/') + ".class";
