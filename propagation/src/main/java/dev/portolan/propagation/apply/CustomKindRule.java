@@ -39,9 +39,11 @@ final class CustomKindRule {
                 .map(failure ->
                         "waits for its CustomResourceDefinition: "
                                 + RemediationHints.forCustomKind(failure, type))
-                .or(() ->
-                        Optional.of(
-                                "%s: waits until the CustomResourceDefinition %s is established"
-                                        .formatted(context.member(), type)));
+                .or(() -> Optional.of(context.member() + ": " + notEstablished(definition)));
+    }
+
+    static String notEstablished(ResourceKey definition) {
+        return "waits until the CustomResourceDefinition %s is established"
+                .formatted(definition.name());
     }
 }

@@ -19,6 +19,7 @@ import dev.portolan.propagation.apply.CopyPlan;
 import dev.portolan.propagation.apply.CopyState;
 import dev.portolan.propagation.apply.CopyWriter;
 import dev.portolan.propagation.apply.MemberReplicaCounts;
+import dev.portolan.propagation.apply.NewDefinitions;
 import dev.portolan.propagation.desired.FederationChange;
 import dev.portolan.propagation.desired.FederationSnapshot;
 import dev.portolan.propagation.observe.LeaderContext;
@@ -39,7 +40,7 @@ import java.util.function.Function;
 
 /** Brings one object in one member to its desired state, and publishes why it cannot. */
 public final class CopyReconciler implements Reconciler<CopyKey> {
-    private static final Duration UNOBSERVED_RECHECK = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     private final LeaderContext leader;
     private final CopyWriter writer;
@@ -55,7 +56,10 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
     private volatile FederationSnapshot snapshot = FederationSnapshot.EMPTY;
 
     private record Member(
-            MemberCopies copies, ApplyStateMachine stateMachine, UnseenReductions reductions) {}
+            MemberCopies copies,
+            ApplyStateMachine stateMachine,
+            UnseenReductions reductions,
+            NewDefinitions definitions) {}
 
     /**
      * @param connections subscribes to the members whose new connection takes writes
@@ -138,7 +142,8 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                     new Member(
                             copies,
                             new ApplyStateMachine(leader.federation(), leader.options(), admission),
-                            new UnseenReductions());
+                            new UnseenReductions(),
+                            new NewDefinitions());
             members.put(name, member);
         }
         member.copies().onViewChanged(change);
@@ -206,6 +211,16 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
                 if (!member.copies().tryWrite(attempt, step.plan().deletes())) {
                     return ReconcileResult.DONE;
                 }
+                Optional<CopyPlan.Wait> wait =
+                        step.plan()
+                                .apply()
+                                .flatMap(apply ->
+                                        member.definitions()
+                                                .waitOf(apply, context, leader.clock().instant()));
+                if (wait.isPresent()) {
+                    finish(key, member, attempt, attempt.state().withWaiting(wait));
+                    return ReconcileResult.after(RECHECK);
+                }
                 if (!step.plan().apply().map(turn::tryTake).orElse(true)) {
                     finish(key, member, attempt, attempt.state());
                     return ReconcileResult.RETRY;
@@ -235,9 +250,10 @@ public final class CopyReconciler implements Reconciler<CopyKey> {
             finish(key, member, attempt, attempt.state());
             throw e;
         }
+        member.definitions().record(key.object(), state, context, leader.clock().instant());
         finish(key, member, attempt, state);
         if (!unobserved.isEmpty() && state.waiting().isPresent()) {
-            return ReconcileResult.after(UNOBSERVED_RECHECK);
+            return ReconcileResult.after(RECHECK);
         }
         return stateMachine
                 .delayAfter(key.object(), state, context, leader.clock().instant())

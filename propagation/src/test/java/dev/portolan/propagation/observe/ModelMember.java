@@ -34,6 +34,7 @@ public final class ModelMember {
             List.of(
                     ResourceType.NODES,
                     ResourceType.NAMESPACES,
+                    ResourceType.CUSTOM_RESOURCE_DEFINITIONS,
                     ResourceType.PODS,
                     ResourceType.REPLICA_SETS,
                     ResourceType.DEPLOYMENTS,
