@@ -37,7 +37,6 @@ import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.RetainedCopy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
-import dev.portolan.model.workload.StatefulSetOrdinals;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -63,6 +62,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -244,7 +244,9 @@ public final class ApplicationViewReader {
                         operations,
                         cohort(application, clusters),
                         retainedCopies(application, operations),
-                        workload.map(found -> otherClaims(application, found, placement, clusters))
+                        workload.map(found ->
+                                        otherClaims(
+                                                application, layout, found, placement, clusters))
                                 .orElse(Map.of()),
                         copyChecks,
                         hookPermission(application, placement),
@@ -342,6 +344,7 @@ public final class ApplicationViewReader {
     /** Returns {@link ApplicationView#otherClaims}. */
     private Map<ClusterName, String> otherClaims(
             ProtectedApplication application,
+            VolumeGroupLayout layout,
             Document workload,
             Optional<Placement> placement,
             Map<ClusterName, MemberCluster> clusters) {
@@ -349,47 +352,39 @@ public final class ApplicationViewReader {
         if (refusal.isPresent()) {
             return Maps.toMap(clusters.keySet(), _ -> refusal.get());
         }
-        boolean isBuiltIn = application.spec().workload().isBuiltIn();
-        if (isBuiltIn && workload.at("spec", "volumeClaimTemplates").isEmpty()) {
+        Overrides all = copies.overridesOf(workload, placement);
+        if (!all.mayChangeScheduling(workload)) {
             return Map.of();
         }
-        Overrides all = copies.overridesOf(workload, placement);
+        Set<String> protectedClaims =
+                layout.claims().values().stream()
+                        .flatMap(List::stream)
+                        .map(VolumeGroup.ClaimStorage::claim)
+                        .collect(Collectors.toSet());
         Map<ClusterName, String> reasons = new HashMap<>();
-        if (isBuiltIn ? all.setsOrdinals() : all.hasRules()) {
-            clusters.forEach((name, member) -> {
-                if (all.apply(workload, member) instanceof OverrideResult.Applied(Document copy)) {
-                    changeOfClaims(application, workload, copy, name)
-                            .ifPresent(reason -> reasons.put(name, reason));
-                }
-            });
-        }
+        clusters.forEach((name, member) -> {
+            if (all.apply(workload, member) instanceof OverrideResult.Applied(Document copy)) {
+                changeOfClaims(application, protectedClaims, workload, copy, name)
+                        .ifPresent(reason -> reasons.put(name, reason));
+            }
+        });
         return Map.copyOf(reasons);
     }
 
     private Optional<String> changeOfClaims(
             ProtectedApplication application,
+            Set<String> protectedClaims,
             Document workload,
             Document copy,
             ClusterName member) {
-        if (application.spec().workload().isBuiltIn()) {
-            return Optional.of(
-                            "an override changes the ordinals in "
-                                    + member
-                                    + ", so its pods mount unprotected claims; set spec.ordinals in"
-                                    + " the StatefulSet instead")
-                    .filter(_ ->
-                            StatefulSetOrdinals.start(copy) != StatefulSetOrdinals.start(workload));
-        }
         try {
-            return Optional.of(
-                            "an override changes the claims in "
-                                    + member
-                                    + ", so its pods would start on empty ones")
-                    .filter(_ ->
-                            !ClaimFinder.firstClaims(workloads.asBuiltIn(application, copy))
-                                    .equals(
-                                            ClaimFinder.firstClaims(
-                                                    workloads.asBuiltIn(application, workload))));
+            List<String> mounted = ClaimFinder.firstClaims(workloads.asBuiltIn(application, copy));
+            return ClaimFinder.firstClaims(workloads.asBuiltIn(application, workload)).stream()
+                    .filter(claim -> protectedClaims.contains(claim) && !mounted.contains(claim))
+                    .findFirst()
+                    .map(claim ->
+                            "an override changes the claims or ordinals in %s, so its first pod would not mount %s; make that change in the workload instead"
+                                    .formatted(member, claim));
         } catch (DocumentException e) {
             return Optional.of("with the overrides for " + member + ", " + e.problem());
         }

@@ -114,6 +114,20 @@ class DrillIT {
     }
 
     @Test
+    void refusesACustomWorkload() {
+        bed.edit(
+                DrillTestbed.APPLICATION,
+                root ->
+                        root.withObject("/spec/workload")
+                                .put("apiVersion", "example.com/v1")
+                                .put("kind", "Goose"));
+        bed.request("d", KEPT);
+
+        assertThat(bed.operation("d").reason()).isEqualTo("UnsupportedWorkload");
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
     void keepsTheCopyForTheRequestedTime() {
         startCopy().forEach(pod -> bed.setStatus(pod, READY));
         bed.run(1);

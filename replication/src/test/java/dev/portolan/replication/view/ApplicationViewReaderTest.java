@@ -25,6 +25,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ResourceInterpreter;
 import dev.portolan.replication.fake.FakeEpochs;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,27 +147,60 @@ final class ApplicationViewReaderTest {
             delimiter = '|',
             textBlock =
                     """
-                    disk   | "other" | an override changes the claims in m0
+                    disk   | "other" | in m0, so its first pod would not mount data-goose-db-0
                     paused | true    | it is paused
                     """)
     void noMoveGoesWhereAnOverrideTakesACustomWorkloadOutOfItsProtection(
             String field, String value, String reason) throws InterruptedException {
         ProtectedApplication application = protectGoose();
-        create(
-                ResourceType.OVERRIDE_POLICIES,
-                Document.parse(
-                        """
-                        {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "db"},
-                         "spec": {"resourceSelectors": [{"apiVersion": "example.com/v1", "kind": "Goose"}],
-                          "overrides": [{"name": "edit", "clusters": {"clusterNames": ["m0"]},
-                           "jsonPatch": [{"op": "add", "path": "/spec/%s", "value": %s}]}]}}
-                        """
-                                .formatted(field, value)));
+        override("example.com/v1", "Goose", field, value);
 
         ApplicationView view = reader.read(application).view();
 
         assertThat(view.vetoOfMoveTo(FIRST).orElseThrow()).contains(reason);
         assertThat(view.vetoOfMoveTo(SECOND)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+"""
+volumeClaimTemplates/0/metadata/name                       | "other"      | data-orders-0
+ordinals                                                   | {"start": 1} | data-orders-0
+template/spec/volumes/0/persistentVolumeClaim/claimName    | "other"      | files
+template/spec/volumes/-                                    | {"name": "more", "persistentVolumeClaim": {"claimName": "more"}} |
+""")
+    void noMoveGoesWhereAnOverrideTakesAProtectedClaimAway(
+            String field, String value, @Nullable String claim) throws InterruptedException {
+        create(
+                ResourceType.STATEFUL_SETS,
+                Document.parse(
+                        """
+                        {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "orders"},
+                         "spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}],
+                          "template": {"spec": {"volumes": [{"name": "files", "persistentVolumeClaim": {"claimName": "files"}}]}}}}
+                        """));
+        override("apps/v1", "StatefulSet", field, value);
+
+        ApplicationView view = reader.read(APPLICATION).view();
+
+        assertThat(view.vetoOfMoveTo(FIRST).map(reason -> reason.replaceAll(".* mount |;.*", "")))
+                .isEqualTo(Optional.ofNullable(claim));
+        assertThat(view.vetoOfMoveTo(SECOND)).isEmpty();
+    }
+
+    private void override(String apiVersion, String kind, String field, String value) {
+        create(
+                ResourceType.OVERRIDE_POLICIES,
+                Document.parse(
+                        """
+                        {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "db"},
+                         "spec": {"resourceSelectors": [{"apiVersion": "%s", "kind": "%s"}],
+                          "overrides": [{"name": "edit", "clusters": {"clusterNames": ["m0"]},
+                           "jsonPatch": [{"op": "add", "path": "/spec/%s", "value": %s}]}]}}
+                        """
+                                .formatted(apiVersion, kind, field, value)));
     }
 
     private ProtectedApplication protectGoose() {
