@@ -153,7 +153,15 @@ public final class MemberConnection implements AutoCloseable {
                                 .append(ApiCatalog.encode(name))
                                 .append("%3D")
                                 .append(ApiCatalog.encode(value)));
-        return api.list(resource.path(namespace.name(), ""), selector.toString(), resource);
+        List<Document> items =
+                api.list(resource.path(namespace.name(), ""), selector.toString(), resource);
+        if (resource.namespaced()
+                && !namespace.isNone()
+                && !items.stream().map(Document::namespace).allMatch(namespace::equals)) {
+            throw MemberException.refused(
+                    member, "lists %s of another namespace than %s".formatted(type, namespace));
+        }
+        return items;
     }
 
     /** Inspects the live object before it is overwritten or deleted. */

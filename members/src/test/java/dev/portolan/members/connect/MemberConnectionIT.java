@@ -77,6 +77,22 @@ class MemberConnectionIT {
     }
 
     @Test
+    void aListMayNotNameAnotherNamespace() {
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/apis", "{'kind': 'APIGroupList', 'groups': []}");
+        documents.put("/api/v1", resourceList("v1", "secrets", "Secret"));
+        documents.put(
+                "/api/v1/namespaces/shop/secrets",
+                "{'items': [{'metadata': {'namespace': 'bank', 'name': 'a'}}]}");
+
+        try (var member = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            assertThatThrownBy(
+                            () -> member.list(ResourceType.SECRETS, Namespace.of("shop"), Map.of()))
+                    .hasMessageContaining("lists secrets of another namespace than shop");
+        }
+    }
+
+    @Test
     void aggregatedDiscoveryTakesTwoRequests() {
         documents.put(
                 "/api",
