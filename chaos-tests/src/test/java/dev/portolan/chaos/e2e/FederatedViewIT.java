@@ -3,7 +3,6 @@ package dev.portolan.chaos.e2e;
 import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,15 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Tests everyday kubectl on members' pods through a follower, with alpha in push mode and beta in
@@ -163,15 +158,10 @@ class FederatedViewIT {
         String member = pod.substring(pod.indexOf('.') + 1);
         assertThat(namespace.member(member).exec("web-0", "cat /www/name")).isEqualTo(pod);
 
-        whileRunning(
-                kubectl,
-                directory,
-                List.of("logs", "-f", "--tail=0", pod),
-                "tick\ntick\n",
-                _ -> {});
-        whileRunning(kubectl, directory, List.of("attach", pod), "tick\n", _ -> {});
-        whileRunning(
-                kubectl,
+        kubectl.whileRunning(
+                directory, List.of("logs", "-f", "--tail=0", pod), "tick\ntick\n", _ -> {});
+        kubectl.whileRunning(directory, List.of("attach", pod), "tick\n", _ -> {});
+        kubectl.whileRunning(
                 directory,
                 List.of("port-forward", pod, ":8080"),
                 " -> 8080",
@@ -256,32 +246,5 @@ class FederatedViewIT {
                                         .err())
                         .contains("Warning: member beta would refuse it", "exceeded quota")
                         .doesNotContain("member alpha"));
-    }
-
-    /** Starts kubectl, waits for a text in its output, runs the checks, and ends it. */
-    private static void whileRunning(
-            LabKubectl kubectl,
-            Path directory,
-            List<String> arguments,
-            String expected,
-            Consumer<String> checks)
-            throws IOException, InterruptedException {
-        Path output = directory.resolve(arguments.getFirst());
-        Process process =
-                new ProcessBuilder(
-                                Stream.concat(kubectl.prefix().stream(), arguments.stream())
-                                        .toList())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try {
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(Files.readString(output)).contains(expected));
-            checks.accept(Files.readString(output));
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroy);
-            process.destroy();
-            process.waitFor();
-        }
     }
 }

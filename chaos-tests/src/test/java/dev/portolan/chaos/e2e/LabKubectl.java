@@ -1,8 +1,16 @@
 package dev.portolan.chaos.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.portolan.model.resource.Document;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -62,5 +70,26 @@ record LabKubectl(List<String> prefix) {
     int minorVersion() {
         return Integer.parseInt(
                 Document.parse(run("get", "--raw", "/version")).text("minor").replace("+", ""));
+    }
+
+    /** Starts kubectl, waits for a text in its output, runs the checks, and ends it. */
+    void whileRunning(
+            Path directory, List<String> arguments, String expected, Consumer<String> checks)
+            throws IOException, InterruptedException {
+        Path output = directory.resolve(arguments.getFirst());
+        Process process =
+                new ProcessBuilder(Stream.concat(prefix.stream(), arguments.stream()).toList())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(Files.readString(output)).contains(expected));
+            checks.accept(Files.readString(output));
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroy);
+            process.destroy();
+            process.waitFor();
+        }
     }
 }

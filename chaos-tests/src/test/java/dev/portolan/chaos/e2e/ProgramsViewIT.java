@@ -10,8 +10,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Tests what programs for Kubernetes expect of the objects below a workload that runs in all three
@@ -26,6 +33,10 @@ class ProgramsViewIT {
             resources: {requests: {cpu: 1m}}, readinessProbe: {exec: {command: [test, -e, /www/name]}, periodSeconds: 1}, \
             command: [sh, -c, "mkdir /www; echo hello >/www/name; exec httpd -f -p 8080 -h /www"]}]\
             """;
+
+    private static final String PROTOBUF = "application/vnd.kubernetes.protobuf";
+    private static final Pattern FIRST_UID =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final LabFederation federation;
     private TestNamespace namespace;
@@ -248,6 +259,208 @@ class ProgramsViewIT {
 
         eventually(
                 () -> assertThat(namespace.inMembers("get", "podtemplates", "-o=name")).hasSize(3));
+    }
+
+    @Test
+    void writingBackInProtobufChangesNothing(@TempDir Path folder) throws Exception {
+        apply("Deployment", "web");
+        apply("StatefulSet", "db");
+        control.apply(
+                "{apiVersion: batch/v1, kind: Job, metadata: {name: run}, spec: {manualSelector:"
+                    + " true, selector: {matchLabels: {app: run}}, template: {metadata: {labels:"
+                    + " {app: run}}, spec: {restartPolicy: Never, "
+                        + POD
+                        + "}}}}");
+        control.run("rollout", "status", "deployment/web", "statefulset/db", "--timeout=3m");
+        List<String> before = pods("web").stream().map(Document::uid).toList();
+
+        assertWritesBack("/apis/apps/v1", "deployments", "web", folder);
+        assertWritesBack("/apis/batch/v1", "jobs", "run", folder);
+        assertWritesBack("/api/v1", "pods", pods("web").getFirst().name(), folder);
+        assertWritesBack("/api/v1", "pods", "db-0.beta", folder);
+
+        assertThat(pods("web")).extracting(Document::uid).hasSize(3).isEqualTo(before);
+    }
+
+    /** A member encodes the object, in a dry run under another name of the same length. */
+    private void assertWritesBack(String api, String plural, String name, Path folder)
+            throws Exception {
+        String collection = api + "/namespaces/" + namespace.name() + "/" + plural;
+        Document object = control.get(plural + "/" + name);
+        String alias = "x".repeat(name.length() - 1) + "q";
+        Path body =
+                Files.writeString(
+                        folder.resolve("body"),
+                        object.edit(root ->
+                                        root.withObject("/metadata")
+                                                .put("name", alias)
+                                                .remove(List.of("uid", "resourceVersion")))
+                                .toJson());
+        send(
+                namespace.member("alpha"),
+                "POST",
+                collection + "?dryRun=All",
+                "application/json",
+                PROTOBUF,
+                body);
+        String encoded = Files.readString(body, StandardCharsets.ISO_8859_1).replace(alias, name);
+        Files.writeString(
+                body,
+                FIRST_UID.matcher(encoded).replaceFirst(object.uid()),
+                StandardCharsets.ISO_8859_1);
+
+        send(control, "PUT", collection + "/" + name, PROTOBUF, "application/json", body);
+
+        Document written = Document.parse(Files.readString(body));
+        assertThat(written.at("spec")).isEqualTo(object.at("spec"));
+        assertThat(written.at("metadata", "generation"))
+                .isEqualTo(object.at("metadata", "generation"));
+        assertThat(written.labels()).isEqualTo(object.labels());
+    }
+
+    /** Sends a file, and replaces it with the response. */
+    private static void send(
+            LabKubectl kubectl, String method, String path, String type, String accepted, Path body)
+            throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory(body.getParent(), "proxy");
+        Path socket = folder.resolve("socket");
+        kubectl.whileRunning(
+                folder,
+                List.of("proxy", "--unix-socket=" + socket),
+                "Starting to serve",
+                _ ->
+                        assertThat(
+                                        CommandResult.run(
+                                                        List.of(
+                                                                "curl",
+                                                                "-sS",
+                                                                "--unix-socket",
+                                                                socket.toString(),
+                                                                "-X",
+                                                                method,
+                                                                "-H",
+                                                                "Content-Type: " + type,
+                                                                "-H",
+                                                                "Accept: " + accepted,
+                                                                "--data-binary",
+                                                                "@" + body,
+                                                                "-o",
+                                                                body.toString(),
+                                                                "-w",
+                                                                "%{http_code}",
+                                                                "http://localhost" + path),
+                                                        "")
+                                                .success())
+                                .as(() -> LabFederation.read(body))
+                                .startsWith("20"));
+    }
+
+    @Test
+    void aStatusPatchCarriesAnnotationsAndANamespaceSaysWhatHoldsIt() {
+        apply("Deployment", "web");
+        control.run("rollout", "status", "deployment/web", "--timeout=3m");
+        control.run(
+                "patch",
+                "deployment/web",
+                "--subresource=status",
+                "--type=merge",
+                "-p",
+                "{\"metadata\": {\"annotations\": {\"patched\": \"true\"}}}");
+        assertThat(control.get("deployment/web").annotations()).containsEntry("patched", "true");
+        assertThat(items("events"))
+                .isNotEmpty()
+                .noneMatch(event -> event.has("metadata", "generation"));
+
+        String finalize = "/api/v1/namespaces/" + namespace.name() + "/finalize";
+        String finalizers =
+                "{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \""
+                        + namespace.name()
+                        + "\"}, \"spec\": {\"finalizers\": [%s]}}";
+        control.attemptWithInput(
+                        finalizers.formatted("\"kubernetes\", \"example.com/hold\""),
+                        "replace",
+                        "--raw",
+                        finalize,
+                        "-f",
+                        "-")
+                .success();
+        control.run("delete", "namespace", namespace.name(), "--wait=false");
+
+        assertThat(control.attempt("create", "configmap", "late").err())
+                .contains("because it is being terminated");
+        eventually(
+                Duration.ofMinutes(1),
+                () -> {
+                    assertThat(
+                                    control.field(
+                                            "namespace/" + namespace.name(),
+                                            "{.status.conditions[*].reason}"))
+                            .contains("ContentRemoved");
+                    assertThat(namespace.inMembers("get", "deployments", "-o=name")).isEmpty();
+                });
+        control.attemptWithInput(finalizers.formatted(""), "replace", "--raw", finalize, "-f", "-")
+                .success();
+        control.run("wait", "--for=delete", "namespace/" + namespace.name(), "--timeout=1m");
+        control.run("create", "namespace", namespace.name());
+    }
+
+    @Test
+    void aWorkloadStartsWithTheClassesThatAPolicyBrings() {
+        String name = namespace.name();
+        String classes = "runtimeclasses,volumeattributesclasses";
+        LabFederation.inEachMember(member ->
+                federation
+                        .member(member)
+                        .apply(
+                                """
+                                apiVersion: rbac.authorization.k8s.io/v1
+                                kind: ClusterRole
+                                metadata: {name: %s, labels: {portolan.dev/aggregate-to-member: "true"}}
+                                rules: [{apiGroups: [node.k8s.io, storage.k8s.io], resources: [%s], verbs: ["*"]}]
+                                """
+                                        .formatted(name, classes)));
+        try {
+            control.apply(
+                    """
+                    apiVersion: portolan.dev/v1alpha1
+                    kind: ClusterPlacementPolicy
+                    metadata: {name: %1$s}
+                    spec:
+                      resourceSelectors:
+                        - {apiVersion: node.k8s.io/v1, kind: RuntimeClass, name: %1$s}
+                        - {apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, name: %1$s}
+                    ---
+                    {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: %1$s}, handler: runc}
+                    ---
+                    {apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: %1$s}, driverName: example.com, parameters: {a: b}}
+                    """
+                            .formatted(name));
+            apply("Deployment", "web");
+            control.run(
+                    "patch",
+                    "deployment/web",
+                    "-p",
+                    "{\"spec\": {\"template\": {\"spec\": {\"runtimeClassName\": \""
+                            + name
+                            + "\"}}}}");
+
+            eventually(() -> {
+                assertThat(
+                                namespace.inMembers(
+                                        "get", classes, name, "-o=name", "--ignore-not-found"))
+                        .hasSize(6);
+                assertThat(pods("web"))
+                        .hasSize(3)
+                        .allSatisfy(pod -> {
+                            assertThat(pod.text("spec", "runtimeClassName")).isEqualTo(name);
+                            assertThat(pod.text("status", "phase")).isEqualTo("Running");
+                        });
+            });
+        } finally {
+            control.run(
+                    "delete", classes + ",clusterplacementpolicies", name, "--ignore-not-found");
+            namespace.inMembers("delete", classes + ",clusterroles", name, "--ignore-not-found");
+        }
     }
 
     private void apply(String kind, String name) {
