@@ -554,7 +554,8 @@ kinds:
     subresources: [status]
     columns:
       - Name
-      - {name: Service, jsonPath: .spec.service.name, ifEmpty: Local, description: Service that serves the API in a member.}
+      - {name: Service, function: apiServiceBackend, description: Service that serves the API in a member.}
+      - {name: Available, function: apiServiceAvailable, description: Whether the API is available in every Ready member.}
       - Age
 
   # Reviews, which are evaluated and never stored.

@@ -79,6 +79,31 @@ class PrinterColumnsTest {
                         "Containers=web,log | Images=web:1,log:2 | Selector=app=web,tier in (a,b)");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {type: Available, status: "True", reason: Passed}            | True
+                    {type: Available, status: "False", reason: MissingEndpoints} | False (MissingEndpoints)
+                    {type: Other}                                                | Unknown
+                    """)
+    void printsApiServiceRow(String condition, String available) throws JsonProcessingException {
+        String manifest =
+                """
+                apiVersion: apiregistration.k8s.io/v1
+                kind: APIService
+                metadata: {name: v1.example.com, creationTimestamp: "2026-03-01T11:54:30Z"}
+                spec: {service: {namespace: kube-system, name: metrics}}
+                status: {conditions: [%s]}
+                """;
+        assertThat(row(KindRegistry.federation(), 0, manifest.formatted(condition)))
+                .isEqualTo(
+                        "Name=v1.example.com | Service=kube-system/metrics | Available=%s |"
+                            + " Age=5m30s",
+                        available);
+    }
+
     @Test
     void printsPodRow() throws JsonProcessingException {
         String manifest =

@@ -289,8 +289,12 @@ public final class MemberConnection implements AutoCloseable {
             }
             body = Placeholders.omitFilled(body, live);
         }
-        return ServerSideApplyRequests.send(
-                api, path, withFencing(body, Optional.of(live), term), guard.mayForce(existing));
+        Document fenced = withFencing(body, Optional.of(live), term);
+        boolean force = guard.mayForce(existing);
+        MemberApi.Response response = ServerSideApplyRequests.send(api, path, fenced, force);
+        return CreationDefaults.retain(fenced, live, response)
+                .map(retained -> ServerSideApplyRequests.send(api, path, retained, force))
+                .orElse(response);
     }
 
     /**

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +28,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads resource usage from a member's metrics-server or, if it has none, from its kubelets. A
- * kubelet's summary has the CPU rate, which its {@code /metrics/resource} would give only from two
- * samples. Each member is read at most once within the maximum age, however many users ask.
+ * Reads resource usage from a member's metrics-server or, if it has none that works, from its
+ * kubelets. A kubelet's summary has the CPU rate, which its {@code /metrics/resource} would give
+ * only from two samples. Each member is read at most once within the maximum age, however many
+ * users ask.
  */
 public final class ResourceMetricsReader implements ResourceMetricsSource {
     private static final Duration KUBELET_TIMEOUT = Duration.ofSeconds(4);
@@ -78,9 +78,7 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                     try {
                         MemberLink link = links.to(member);
                         var allowance = new MemoryAllowance(member, "the list of metrics");
-                        Optional<MemberUsage> served = fromMetricsServer(link, allowance);
-                        result.complete(
-                                served.isPresent() ? served.get() : fromKubelets(link, allowance));
+                        result.complete(fromBestSource(link, allowance));
                     } catch (MemberException e) {
                         result.completeExceptionally(e);
                     } catch (InterruptedException | RuntimeException e) {
@@ -95,23 +93,35 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
         return result;
     }
 
-    private static Optional<MemberUsage> fromMetricsServer(
-            MemberLink link, MemoryAllowance allowance) throws InterruptedException {
+    private static MemberUsage fromBestSource(MemberLink link, MemoryAllowance allowance)
+            throws InterruptedException {
+        String prefix;
+        try (JsonResponse response = link.get(METRICS_API + "nodes").withDeadline()) {
+            if (response.isSuccess()) {
+                return fromMetricsServer(link, response, allowance);
+            }
+            prefix =
+                    response.status() == 404
+                            ? ""
+                            : "metrics-server is unavailable (%s), and there are "
+                                    .formatted(response.errorMessage());
+        }
+        return fromKubelets(link, prefix, allowance);
+    }
+
+    private static MemberUsage fromMetricsServer(
+            MemberLink link, JsonResponse nodeList, MemoryAllowance allowance)
+            throws InterruptedException {
         List<NodeUsage> nodes = new ArrayList<>();
         List<PodUsage> pods = new ArrayList<>();
-        try (JsonResponse response = link.get(METRICS_API + "nodes").withDeadline()) {
-            if (!response.isSuccess()) {
-                return Optional.empty();
-            }
-            response.forEachItem(
-                    "items",
-                    Set.of(),
-                    item -> {
-                        NodeUsage node = UsageParser.nodeMetrics(item);
-                        charge(allowance, node.name());
-                        add(nodes, node, MAX_NODES);
-                    });
-        }
+        nodeList.forEachItem(
+                "items",
+                Set.of(),
+                item -> {
+                    NodeUsage node = UsageParser.nodeMetrics(item);
+                    charge(allowance, node.name());
+                    add(nodes, node, MAX_NODES);
+                });
         try (JsonResponse response = link.get(METRICS_API + "pods").withDeadline()) {
             link.requireSuccess(response);
             response.forEachItem(
@@ -119,10 +129,11 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                     Set.of(),
                     item -> add(pods, charged(allowance, UsageParser.podMetrics(item)), MAX_PODS));
         }
-        return Optional.of(new MemberUsage(nodes, pods, List.of()));
+        return new MemberUsage(nodes, pods, List.of());
     }
 
-    private static MemberUsage fromKubelets(MemberLink link, MemoryAllowance allowance)
+    private static MemberUsage fromKubelets(
+            MemberLink link, String problemPrefix, MemoryAllowance allowance)
             throws InterruptedException {
         List<String> names = new ArrayList<>();
         try (JsonResponse response = link.get("api/v1/nodes?resourceVersion=0").withDeadline()) {
@@ -155,7 +166,8 @@ public final class ResourceMetricsReader implements ResourceMetricsSource {
                     pods.addAll(result.resultNow().pods().values());
                 } else {
                     problems.add(
-                            "no metrics from node "
+                            problemPrefix
+                                    + "no metrics from node "
                                     + MessageText.abbreviate(names.get(i))
                                     + ": "
                                     + (result.isCancelled()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.members.MemberTestManifests;
 import dev.portolan.members.health.ClusterIdentities;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /**
  * Tests a member connection against stub API servers with and without aggregated discovery
@@ -326,6 +329,78 @@ class MemberConnectionIT {
                         .write("HTTP/1.1 400 \r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             } catch (IOException e) {
                 return; // the test has closed the server socket
+            }
+        }
+    }
+
+    /** A webhook has added {@code keep} to the item of an immutable list, at creation. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    1Gi    | 'portolan.dev/template-uid': 'a'                                | Value is immutable           | true
+                    1024Mi | 'portolan.dev/template-uid': 'a'                                | Value is immutable           | true
+                    2Gi    | 'portolan.dev/template-uid': 'a'                                | Value is immutable           | false
+                    1Gi    | 'portolan.dev/template-uid': 'b'                                | Value is immutable           | false
+                    1Gi    | 'portolan.dev/template-uid': 'a', 'portolan.dev/overrides': 'o' | Value is immutable           | false
+                    1Gi    | 'portolan.dev/template-uid': 'a'                                | keep is required             | false
+                    1Gi    | 'portolan.dev/template-uid': 'a'                                | admission webhook: immutable | false
+                    """)
+    void anUpdateKeepsWhatTheMemberHasAddedToAnImmutableField(
+            String size, String annotations, String refusal, boolean arrives) {
+        String run =
+                "{'apiVersion': 'v1', 'kind': 'Run', 'spec': {%s}, 'metadata': {'namespace': 'ml',"
+                        + " 'name': 'train', 'resourceVersion': '1', 'annotations': {%s}}}";
+        Document live =
+                MemberTestManifests.json(
+                        run.formatted(
+                                "'claims': [{'size': '1Gi', 'keep': true}]",
+                                "'portolan.dev/template-uid': 'a'"));
+        Document invalid =
+                MemberTestManifests.json(
+                        "{'message': '%s', 'details': {'causes': [{'field': 'spec.claims', 'message': '%1$s'}]}}"
+                                .formatted(refusal));
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/apis", "{'kind': 'APIGroupList'}");
+        documents.put("/api/v1", resourceList("v1", "runs", "Run"));
+        documents.put("/api/v1/namespaces/ml", "{}");
+        server.createContext(
+                "/api/v1/namespaces/ml/runs/train",
+                exchange -> {
+                    Document sent =
+                            Document.parse(
+                                    new String(
+                                            exchange.getRequestBody().readAllBytes(),
+                                            StandardCharsets.UTF_8));
+                    boolean isValid = sent.at("spec", "claims").equals(live.at("spec", "claims"));
+                    exchange.sendResponseHeaders(isValid ? 200 : 422, 0);
+                    exchange.getResponseBody()
+                            .write(
+                                    (isValid ? sent : invalid)
+                                            .toJson()
+                                            .getBytes(StandardCharsets.UTF_8));
+                    exchange.close();
+                });
+        Document manifest =
+                MemberTestManifests.json(
+                        run.formatted(
+                                "'suspend': true, 'claims': [{'size': '" + size + "'}]",
+                                annotations));
+
+        try (var connection = connect("http://127.0.0.1:" + server.getAddress().getPort())) {
+            Supplier<Document> apply =
+                    () ->
+                            connection.apply(
+                                    manifest,
+                                    Optional.of(live),
+                                    new Term(1),
+                                    MemberConnection.WriteGuard.NONE);
+            if (arrives) {
+                assertThat(apply.get().at("spec", "suspend").asBoolean()).isTrue();
+            } else {
+                assertThatThrownBy(apply::get).hasMessageContaining(refusal);
             }
         }
     }

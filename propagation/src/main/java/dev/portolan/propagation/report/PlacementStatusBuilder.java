@@ -154,10 +154,17 @@ final class PlacementStatusBuilder {
 
     private int idleReplicas(MemberView view) {
         Document job = view.managedObjects().get(workload);
+        if (job != null && isCustomWorkload() && job.at("spec", "suspend").asBoolean()) {
+            return shareOf(view);
+        }
         if (job == null || !workload.type().equals(ResourceType.JOBS)) {
             return 0;
         }
         return Math.max(0, shareOf(view) - Math.max(0, PodRefusals.desiredJobPods(job)));
+    }
+
+    private boolean isCustomWorkload() {
+        return workload.type().group().contains(".") && placement.spec().request().pods() > 0;
     }
 
     private int pendingPods(WorkloadReport report, MemberView view) {
@@ -343,9 +350,7 @@ final class PlacementStatusBuilder {
 
     private Condition healthyCondition(
             Map<ClusterName, Boolean> upToDate, List<Placement.ClusterStatus> clusters) {
-        boolean isCustomWorkload =
-                workload.type().group().contains(".") && placement.spec().request().pods() > 0;
-        if (!DesiredObject.isWorkload(workload.type()) && !isCustomWorkload) {
+        if (!DesiredObject.isWorkload(workload.type()) && !isCustomWorkload()) {
             return Condition.of(Placement.HEALTHY, true, "NoPods", "the object runs no pods", now);
         }
         Optional<String> interpreterError =

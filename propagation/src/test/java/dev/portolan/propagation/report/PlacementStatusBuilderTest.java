@@ -184,6 +184,25 @@ class PlacementStatusBuilderTest {
                 .isEqualTo(message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 0"})
+    void aSuspendedCustomWorkloadHoldsNoCapacity(boolean suspend, int holding) {
+        var key = new ResourceKey(new ResourceType("example.com", "runs"), WEB.namespace(), "web");
+        Document copy = json("{'spec': {'suspend': %s}}".formatted(suspend));
+        views.put(FRA, TestMemberViews.withObject(FRA, key, copy));
+        stored = stored.edit(root -> root.withObject("/spec/request").put("pods", "3"));
+
+        Placement placement =
+                Placement.read(
+                        new PlacementStatusBuilder(
+                                        Placement.read(stored), key, views, Map.of(), Instant.EPOCH)
+                                .next(stored, Map.of(FRA, true))
+                                .orElseThrow());
+
+        assertThat(placement.holdingReplicas(placement.spec().clusters().getFirst()))
+                .isEqualTo(holding);
+    }
+
     private Placement updateStatus() {
         stored =
                 new PlacementStatusBuilder(

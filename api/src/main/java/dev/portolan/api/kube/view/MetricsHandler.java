@@ -23,6 +23,7 @@ import dev.portolan.model.view.ResourceMetricsSource.NodeUsage;
 import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
 import dev.portolan.model.view.ResourceMetricsSource.Usage;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class MetricsHandler {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     /** The usual interval between a kubelet's samples. */
-    private static final String WINDOW = "15s";
+    private static final String NODE_WINDOW = "15s";
 
     private final MemberDirectory members;
     private final ViewCaches caches;
@@ -147,7 +148,7 @@ final class MetricsHandler {
                         "metadata",
                         metadata.<ObjectNode>deepCopy()
                                 .retain("name", "namespace", "labels", "creationTimestamp"));
-                sample.accept(root.put("window", WINDOW));
+                sample.accept(root);
                 var metricsKey = new ResourceKey(type, key.namespace(), key.name());
                 items.add(
                         new StoredObject(
@@ -158,10 +159,16 @@ final class MetricsHandler {
     }
 
     private static void write(NodeUsage node, ObjectNode root) {
-        write(node.usage(), root.put("timestamp", node.time().toString()));
+        write(
+                node.usage(),
+                root.put("timestamp", node.time().toString()).put("window", NODE_WINDOW));
     }
 
     private static void write(PodUsage pod, ObjectNode root) {
+        root.put(
+                "window",
+                BigDecimal.valueOf(pod.window().toMillis(), 3).stripTrailingZeros().toPlainString()
+                        + "s");
         ArrayNode containers = root.put("timestamp", pod.time().toString()).putArray("containers");
         pod.containers()
                 .forEach((name, usage) -> write(usage, containers.addObject().put("name", name)));

@@ -65,6 +65,8 @@ public final class BuiltInColumns {
 
     private static CellFunction function(String name) {
         return switch (name) {
+            case "apiServiceAvailable" -> text(ClusterColumns::availability);
+            case "apiServiceBackend" -> text(ClusterColumns::backend);
             case "autoscalerTargets" -> text(AutoscalerColumns::targets);
             case "boundGroups" -> text(o -> ClusterColumns.subjects(o, "Group"));
             case "boundRole" -> text(o -> kindAndName(o.at("roleRef")));

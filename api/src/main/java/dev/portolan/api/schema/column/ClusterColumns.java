@@ -5,6 +5,7 @@ import static dev.portolan.api.schema.column.TableCells.orNone;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 
 import java.util.ArrayList;
@@ -13,10 +14,30 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /**
- * The computed table cells of events, quotas, role bindings, ControllerRevisions and autoscalers.
+ * The computed table cells of APIServices, events, quotas, role bindings, ControllerRevisions and
+ * autoscalers.
  */
 final class ClusterColumns {
     private ClusterColumns() {}
+
+    static String backend(Document apiService) {
+        JsonNode service = apiService.at("spec", "service");
+        return service.isObject()
+                ? service.path("namespace").asText() + "/" + service.path("name").asText()
+                : "Local";
+    }
+
+    static String availability(Document apiService) {
+        return ObjectFields.condition(apiService, "Available")
+                .map(condition -> {
+                    String status = condition.path("status").asText();
+                    String reason = condition.path("reason").asText();
+                    return status.equals("True") || reason.isEmpty()
+                            ? status
+                            : status + " (" + reason + ")";
+                })
+                .orElse("Unknown");
+    }
 
     static JsonNode lastSeen(Document event) {
         JsonNode series = event.at("series", "lastObservedTime");

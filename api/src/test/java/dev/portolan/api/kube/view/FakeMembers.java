@@ -64,13 +64,14 @@ final class FakeMembers implements MemberObjectSource {
 
     private final Map<String, MemberObject> objects = new ConcurrentHashMap<>();
     private final Map<String, MemberObject> copies = new ConcurrentHashMap<>();
+    final List<ResourceMetricsSource.PodUsage> podUsage = new CopyOnWriteArrayList<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
 
     MemberViewPorts ports() {
         return new MemberViewPorts(
                 this,
                 this::open,
-                member -> new ResourceMetricsSource.MemberUsage(List.of(), List.of(), List.of()),
+                _ -> new ResourceMetricsSource.MemberUsage(List.of(), podUsage, List.of()),
                 (_, _, _, _) -> List.of());
     }
 

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+import dev.portolan.model.view.ResourceMetricsSource.PodUsage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -65,6 +67,23 @@ class FederatedViewIT {
                 .endsWith("use one of these names: db-0.alpha, db-0.beta");
         assertThat(view.get(ANN, PODS + "/db-0.beta").labels())
                 .containsEntry("portolan.dev/cluster", "beta");
+    }
+
+    @Test
+    void aPodsMetricsHaveTheWindowOfItsSample() {
+        members.putPod("alpha", "default", "db-0", "StatefulSet", "db");
+        members.podUsage.add(
+                new PodUsage(
+                        Namespace.of("default"),
+                        "db-0",
+                        Instant.EPOCH,
+                        Duration.ofMillis(60_081),
+                        Map.of()));
+
+        assertThat(
+                        view.get(ANN, "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/db-0")
+                                .text("window"))
+                .isEqualTo("60.081s");
     }
 
     @Test
