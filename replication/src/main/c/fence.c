@@ -4,6 +4,8 @@
 //   fence admit PID       lets a gate exit
 //   fence exists FILE     the agent's startup probe: succeeds if the file exists
 //   fence watchdog DIR    starts the node's watchdog, or replaces it; --here keeps it in the caller's mount namespace and cgroups
+//   fence await-isolation SECONDS
+//                         the init container of a drill's pod: waits, at most so long, until the pod cannot reach the API server
 //
 // The watchdog reads DIR/*.lease. The first line of such a file has a deadline and the start of a pause, in milliseconds of
 // CLOCK_BOOTTIME, which also counts a suspend. Each further line is the cgroup directory of a pod, with or without the prefix "pause ".
@@ -15,6 +17,7 @@
 //
 // This is a static C program because it has to outlive the agent's container, and must not wait for a disk or a collector.
 #define _GNU_SOURCE
+#include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -31,6 +34,7 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -43,6 +47,9 @@
 #define DEVICE_PING_MILLIS 500
 // A device must accept this timeout. When a lease needs a shorter one than it has, the pods are killed early.
 #define SHORT_DEVICE_SECONDS 4
+// One lost packet must not pass for a NetworkPolicy.
+#define FAILURES_WHEN_ISOLATED 3
+#define PROBE_PAUSE_MICROS 300000
 
 // The earliest deadline of a lease with pods, as of this tick.
 static long long earliest;
@@ -311,6 +318,38 @@ static int watchdog(const char *directory, bool here) {
     return 0;
 }
 
+// --- The isolation of a drill ---
+
+// Returns true if the Service `kubernetes`, whose address the kubelet gives to every container, accepts a connection within a second.
+static bool reaches_api_server(void) {
+    const char *host = getenv("KUBERNETES_SERVICE_HOST"), *port = getenv("KUBERNETES_SERVICE_PORT");
+    errno = EINVAL;
+    if (host == NULL || port == NULL) fail("find the API server");
+    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(atoi(port))};
+    struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = v4.sin_port};
+    bool is_v4 = inet_pton(AF_INET, host, &v4.sin_addr) == 1;
+    if (!is_v4 && inet_pton(AF_INET6, host, &v6.sin6_addr) != 1) fail("read the API server's address");
+    int probe = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM, 0);
+    struct timeval timeout = {.tv_sec = 1};
+    if (probe < 0 || setsockopt(probe, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout) != 0) fail("open a socket");
+    bool reached = (is_v4 ? connect(probe, (struct sockaddr *)&v4, sizeof v4) : connect(probe, (struct sockaddr *)&v6, sizeof v6)) == 0;
+    close(probe);
+    return reached;
+}
+
+static int await_isolation(int seconds) {
+    long long start = boot_millis();
+    for (int failures = 0; failures < FAILURES_WHEN_ISOLATED; usleep(PROBE_PAUSE_MICROS)) {
+        failures = reaches_api_server() ? 0 : failures + 1;
+        if (failures == 0 && boot_millis() - start >= seconds * 1000LL) {
+            printf("not isolated: the pod still reaches the API server after %d s, and starts anyway\n", seconds);
+            return 0;
+        }
+    }
+    printf("isolated after %lld ms: the pod cannot reach the API server\n", boot_millis() - start);
+    return 0;
+}
+
 int main(int count, char **arguments) {
     const char *command = count > 1 ? arguments[1] : "";
     if (count == 2 && strcmp(command, "gate") == 0) return gate();
@@ -319,8 +358,9 @@ int main(int count, char **arguments) {
         return 0;
     }
     if (count == 3 && strcmp(command, "exists") == 0) return access(arguments[2], F_OK) != 0;
+    if (count == 3 && strcmp(command, "await-isolation") == 0) return await_isolation(atoi(arguments[2]));
     bool here = count == 4 && strcmp(arguments[3], "--here") == 0;
     if ((count == 3 || here) && strcmp(command, "watchdog") == 0) return watchdog(arguments[2], here);
-    fputs("usage: fence gate | fence admit PID | fence exists FILE | fence watchdog DIR [--here]\n", stderr);
+    fputs("usage: fence gate | fence admit PID | fence exists FILE | fence watchdog DIR [--here] | fence await-isolation SECONDS\n", stderr);
     return 2;
 }

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Reports the Ingresses and Gateway API routes of one member as MemberServices, for GlobalNames. A
- * route serves while one of its backends is ready, and is drained unless all are. Each backend is
- * one endpoint, with its Service as the host name. No I/O; not thread-safe.
+ * route serves while one of its backends is ready, and is drained unless all are ready and
+ * resolved. Each backend is one endpoint, with its Service as the host name. No I/O; not
+ * thread-safe.
  */
 public final class RouteReports {
     private static final int MAX_BACKENDS = 256;
@@ -81,7 +82,13 @@ public final class RouteReports {
             return Optional.empty();
         }
         boolean isIngress = key.type().equals(ResourceType.INGRESSES);
-        List<ResourceKey> gateways = acceptingGateways(route);
+        List<JsonNode> parents = acceptingParents(route);
+        List<ResourceKey> gateways =
+                parents.stream()
+                        .flatMap(parent -> gatewayOf(parent.path("parentRef"), route).stream())
+                        .toList();
+        boolean hasUnresolvedBackend =
+                parents.stream().anyMatch(parent -> hasCondition(parent, "ResolvedRefs", "False"));
         List<ServiceRef> backends =
                 (isIngress ? ingressBackends(route) : backendRefs(route))
                         .map(backend ->
@@ -124,7 +131,9 @@ public final class RouteReports {
                                 .loadBalancerHosts(addresses.hosts())
                                 .endpoints(endpoints)
                                 .drained(
-                                        !endpoints.stream().allMatch(ServiceEndpoint::ready)
+                                        hasUnresolvedBackend
+                                                || !endpoints.stream()
+                                                        .allMatch(ServiceEndpoint::ready)
                                                 || backends.stream().anyMatch(isDrained))
                                 .build()));
     }
@@ -142,23 +151,40 @@ public final class RouteReports {
         return Set.copyOf(route.at("spec").findValuesAsText("weight")).equals(Set.of("0"));
     }
 
-    private static List<ResourceKey> acceptingGateways(Document route) {
+    /**
+     * Returns the status entries of the Gateways that have accepted a route. A controller may leave
+     * its entry behind when the route no longer names its Gateway, as Traefik does.
+     */
+    private static List<JsonNode> acceptingParents(Document route) {
+        List<ResourceKey> named =
+                route.items("spec", "parentRefs").stream()
+                        .flatMap(parent -> gatewayOf(parent, route).stream())
+                        .toList();
         return route.items("status", "parents").stream()
+                .filter(parent -> hasCondition(parent, "Accepted", "True"))
                 .filter(parent ->
-                        parent.path("conditions").valueStream().anyMatch(RouteReports::isAccepted))
-                .map(parent -> parent.path("parentRef"))
-                .filter(parent -> parent.path("kind").asText("Gateway").equals("Gateway"))
-                .map(parent ->
-                        new ResourceKey(
-                                ResourceType.GATEWAYS,
-                                Namespace.of(namespaceOf(parent, route)),
-                                parent.path("name").asText()))
+                        gatewayOf(parent.path("parentRef"), route)
+                                .filter(named::contains)
+                                .isPresent())
                 .toList();
     }
 
-    private static boolean isAccepted(JsonNode condition) {
-        return condition.path("type").asText().equals("Accepted")
-                && condition.path("status").asText().equals("True");
+    private static Optional<ResourceKey> gatewayOf(JsonNode parentRef, Document route) {
+        return parentRef.path("kind").asText("Gateway").equals("Gateway")
+                ? Optional.of(
+                        new ResourceKey(
+                                ResourceType.GATEWAYS,
+                                Namespace.of(namespaceOf(parentRef, route)),
+                                parentRef.path("name").asText()))
+                : Optional.empty();
+    }
+
+    private static boolean hasCondition(JsonNode parent, String type, String status) {
+        return parent.path("conditions")
+                .valueStream()
+                .anyMatch(condition ->
+                        condition.path("type").asText().equals(type)
+                                && condition.path("status").asText().equals(status));
     }
 
     /** Leaves out other namespaces, whose readiness is not the route's to disclose. */

@@ -70,7 +70,7 @@ class RouteReportsTest {
     void aRouteFollowsTheGatewayThatAcceptsIt() {
         String route =
                 """
-                {'spec': {'rules': [{'backendRefs': [{'name': 'web'}, {'name': 'old', 'weight': 0}]}]},
+                {'spec': {'parentRefs': [{'name': 'edge', 'namespace': 'infra'}], 'rules': [{'backendRefs': [{'name': 'web'}, {'name': 'old', 'weight': 0}]}]},
                  'status': {'parents': [{'parentRef': {'namespace': 'infra', 'name': 'edge'}, 'conditions': [{'type': 'Accepted', 'status': 'True'}]}]}}
                 """;
         put(ROUTE, route);
@@ -90,6 +90,35 @@ class RouteReportsTest {
         assertThat(report(ROUTE).map(MemberService.Spec::readyEndpoints)).contains(0);
         put(ROUTE, route.replace("True", "False"));
         assertThat(report(ROUTE)).isEmpty();
+    }
+
+    @Test
+    void aRouteLeavesAGatewayThatOnlyItsStatusStillNames() {
+        putServedRoute("other", "True");
+        assertThat(report(ROUTE)).isEmpty();
+    }
+
+    @Test
+    void aRouteWithABackendThatItsControllerCannotResolveIsNotPreferred() {
+        putServedRoute("edge", "True");
+        assertThat(report(ROUTE).map(MemberService.Spec::drained)).contains(false);
+        putServedRoute("edge", "False");
+        assertThat(report(ROUTE))
+                .get()
+                .matches(spec -> spec.readyEndpoints() == 1 && spec.drained());
+    }
+
+    private void putServedRoute(String parent, String resolvedRefs) {
+        put(GATEWAY, "{'status': {'addresses': [{'value': '192.0.2.1'}]}}");
+        makeReady("web");
+        put(
+                ROUTE,
+                """
+                {'spec': {'parentRefs': [{'namespace': 'infra', 'name': '%s'}], 'rules': [{'backendRefs': [{'name': 'web'}]}]},
+                 'status': {'parents': [{'parentRef': {'namespace': 'infra', 'name': 'edge'},
+                   'conditions': [{'type': 'Accepted', 'status': 'True'}, {'type': 'ResolvedRefs', 'status': '%s'}]}]}}
+                """
+                        .formatted(parent, resolvedRefs));
     }
 
     private void makeReady(String service) {

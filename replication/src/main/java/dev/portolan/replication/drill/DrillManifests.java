@@ -13,6 +13,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.model.volume.VolumeGroup;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,6 +26,9 @@ import java.util.stream.LongStream;
 public final class DrillManifests {
     /** No more can be protected. An override may ask for any number. */
     private static final int MAX_PODS = 256;
+
+    /** The copy then starts anyway, since another policy may open it on purpose. */
+    private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(30);
 
     private final RecoveryOperation drill;
     private final String name;
@@ -151,9 +155,23 @@ public final class DrillManifests {
                         : Math.clamp(workload.at("spec", "replicas").asInt(1), 1, MAX_PODS);
         long first = workload.at("spec", "ordinals", "start").asLong();
         return LongStream.range(first, first + count)
-                .mapToObj(ordinal ->
-                        pod(name + "-" + ordinal, IsolatedPodSpec.of(workload, ordinal, claims)))
+                .mapToObj(ordinal -> copyPod(ordinal, claims))
                 .toList();
+    }
+
+    /**
+     * A CNI plugin may apply a NetworkPolicy to a pod only after the pod has started, as
+     * kube-router does. The first init container holds the application back until then.
+     */
+    private Document copyPod(long ordinal, Map<String, String> claims) {
+        ObjectNode wait = GateContainer.of(gateImage).put("name", "portolan-isolation");
+        wait.putArray("command")
+                .add(GateContainer.COMMAND.getFirst())
+                .add("await-isolation")
+                .add(Long.toString(ISOLATION_TIMEOUT.toSeconds()));
+        ObjectNode spec = IsolatedPodSpec.of(workload, ordinal, claims);
+        spec.withArray("/initContainers").insert(0, wait);
+        return pod(name + "-" + ordinal, spec);
     }
 
     private Document pod(String podName, ObjectNode spec) {

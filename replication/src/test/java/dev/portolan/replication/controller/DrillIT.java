@@ -210,6 +210,26 @@ class DrillIT {
     }
 
     @Test
+    void theCopyWaitsForItsIsolationBeforeAnyContainerOfTheApplicationStarts() {
+        bed.edit(
+                DrillTestbed.WORKLOAD,
+                root ->
+                        root.withArray("/spec/template/spec/initContainers")
+                                .addObject()
+                                .put("name", "migrate"));
+        bed.request("d", KEPT);
+        bed.restored("data", 4, "");
+        bed.restored("data.1", 4, "");
+
+        assertThat(bed.objects("Pod"))
+                .hasSize(2)
+                .allSatisfy(pod ->
+                        assertThat(pod.items("spec", "initContainers"))
+                                .extracting(container -> container.path("name").asText())
+                                .containsExactly("portolan-isolation", "migrate"));
+    }
+
+    @Test
     void rejectsWhatCannotBeDrilled() {
         bed.request("primary", "'type': 'Drill', 'target': 'fra'");
         bed.request("unknown", "'type': 'Drill', 'target': 'ams'");

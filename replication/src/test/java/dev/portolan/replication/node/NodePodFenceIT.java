@@ -25,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,6 +110,31 @@ class NodePodFenceIT {
         Process gate = node.startGate("db-0");
         gate.destroy();
         assertThat(gate.waitFor()).isNotZero();
+    }
+
+    @Test
+    void aDrillsPodWaitsUntilItCannotReachTheApiServerOrTheTimeIsUp() throws Exception {
+        Process waiting;
+        try (var apiServer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+            waiting = awaitIsolation(apiServer, 50);
+            Process impatient = awaitIsolation(apiServer, 2);
+            assertThat(impatient.waitFor()).isZero();
+            assertThat(impatient.inputReader().readLine()).startsWith("not isolated");
+            assertThat(waiting.isAlive()).isTrue();
+        }
+        assertThat(waiting.waitFor()).isZero();
+        assertThat(waiting.inputReader().readLine()).startsWith("isolated");
+    }
+
+    private static Process awaitIsolation(ServerSocket apiServer, int seconds) throws IOException {
+        var command =
+                new ProcessBuilder(
+                        buildDirectory + "/fence", "await-isolation", Integer.toString(seconds));
+        command.environment()
+                .put("KUBERNETES_SERVICE_HOST", apiServer.getInetAddress().getHostAddress());
+        command.environment()
+                .put("KUBERNETES_SERVICE_PORT", Integer.toString(apiServer.getLocalPort()));
+        return command.start();
     }
 
     @Test

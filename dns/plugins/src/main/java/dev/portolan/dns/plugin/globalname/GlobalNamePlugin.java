@@ -193,7 +193,7 @@ final class GlobalNamePlugin implements Plugin {
         }
         Reply reply =
                 answers.isEmpty()
-                        ? zoneData.negativeAnswer(request.query(), zone, ResponseCode.NOERROR)
+                        ? zoneData.answerNoAddress(request.query(), zone, name)
                         : Reply.answer(name(), answers, List.of()).forThisClientOnly();
         return name.spec().strategy() == GlobalName.Strategy.Geo
                 ? withSubnetScope(reply, request)

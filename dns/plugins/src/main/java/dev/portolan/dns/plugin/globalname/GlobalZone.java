@@ -220,7 +220,18 @@ final class GlobalZone {
                 .toList();
     }
 
-    Reply negativeAnswer(Query query, DomainName zone, int code) {
+    /**
+     * Returns NODATA for a GlobalName that has no address now. A resolver caches it for the SOA
+     * record's TTL (RFC 2308 §5), which must not hide a recovery for longer than the name's own.
+     */
+    Reply answerNoAddress(Query query, DomainName zone, GlobalName name) {
+        return Reply.negative(
+                GlobalNameSetup.NAME,
+                ResponseCode.NOERROR,
+                soa(query, zone).withTtl(Math.min(NEGATIVE_TTL_SECONDS, name.spec().ttl())));
+    }
+
+    private Reply negativeAnswer(Query query, DomainName zone, int code) {
         return Reply.negative(GlobalNameSetup.NAME, code, soa(query, zone));
     }
 

@@ -14,6 +14,8 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.GlobalName;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +150,15 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
         assertThat(delegation.additional()).as("glue").hasSize(1);
         assertThat(lastOctets("ns1.example.org.", "10.1.1.1")).containsExactly(53);
         assertThat(resolve("other.net.", RecordType.A, "10.1.1.1").source()).isEqualTo("next");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5", "300, 30"})
+    void resolversCacheTheLackOfAnAddressNoLongerThanAnAddress(int ttl, long negativeTtl) {
+        putGlobalName("web", "shop.example.org", ", \"ttl\": " + ttl);
+        assertThat(resolve("shop.example.org.", RecordType.A, "10.1.1.1").authority())
+                .extracting(ResourceRecord::ttl)
+                .containsExactly(negativeTtl);
     }
 
     @Test
