@@ -8,6 +8,7 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.DNSKEYRecord;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -104,19 +104,15 @@ class DelvIT {
 
     private String delv(String name, String type) throws Exception {
         int port = server.addresses().get("dns://127.0.0.1:0").getPort();
-        Process process =
-                new ProcessBuilder(
-                                "delv",
-                                "@127.0.0.1",
-                                "-p",
-                                Integer.toString(port),
-                                "-a",
-                                directory.resolve("anchors.conf").toString(),
-                                "+root=clusterset.local.",
-                                name,
-                                type)
-                        .redirectErrorStream(true)
-                        .start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return DnsTools.run(
+                "delv",
+                "@127.0.0.1",
+                "-p",
+                Integer.toString(port),
+                "-a",
+                directory.resolve("anchors.conf").toString(),
+                "+root=clusterset.local.",
+                name,
+                type);
     }
 }
