@@ -100,7 +100,7 @@ class PrinterColumnsTest {
         assertThat(row(KindRegistry.federation(), 0, manifest.formatted(condition)))
                 .isEqualTo(
                         "Name=v1.example.com | Service=kube-system/metrics | Available=%s |"
-                            + " Age=5m30s",
+                                + " Age=5m30s",
                         available);
     }
 

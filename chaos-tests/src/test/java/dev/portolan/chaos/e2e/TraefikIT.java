@@ -172,8 +172,7 @@ class TraefikIT {
         eventually(() -> control.apply(APPLICATION.formatted(namespace.name())));
         String manifests = TRAEFIK.formatted(namespace.name(), traefik, LabFederation.IMAGE);
         for (String member : MEMBERS) {
-            eventually(() ->
-                    namespace.member(member).apply(manifests));
+            eventually(() -> namespace.member(member).apply(manifests));
         }
         for (String kind : List.of("Ingress", "HTTPRoute")) {
             control.apply(NAME.formatted(kind.toLowerCase(Locale.ROOT), kind));
