@@ -11,6 +11,7 @@ import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -211,6 +212,58 @@ class OwnershipIT {
         assertThat(fra.find(type, "shop", "web")).isPresent();
         delete(type);
         await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
+    }
+
+    /** The label would let the former tool delete the copy, and its fields could never go. */
+    @Test
+    void anAdoptionByLabelEndsTheOwnershipOfTheToolThatSetTheLabel() {
+        ResourceType type = ResourceType.CONFIG_MAPS;
+        fra.put(ResourceType.NAMESPACES, namespace(""));
+        fra.put(
+                type,
+                json(
+                        """
+                        {'apiVersion': 'v1', 'kind': 'ConfigMap', 'data': {'a': '1', 'old': '2', 'extra': '3', 'local': '4'},
+                         'metadata': {'namespace': 'shop', 'name': 'web', 'labels': {'tool': 'true'}, 'managedFields': [
+                           {'manager': 'tool', 'operation': 'Update', 'apiVersion': 'v1', 'fieldsType': 'FieldsV1', 'fieldsV1': {
+                             'f:metadata': {'f:labels': {'f:tool': {}}}, 'f:data': {'f:a': {}, 'f:old': {}, 'f:extra': {}}}},
+                           {'manager': 'operator', 'operation': 'Update', 'apiVersion': 'v1', 'fieldsType': 'FieldsV1',
+                            'fieldsV1': {'f:data': {'f:local': {}}}}]}}
+                        """));
+        ResourceKey member = MemberCluster.key(new ClusterName("fra"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> {
+                    StoredObject stored =
+                            federation.get(member, ReadConsistency.LOCAL).orElseThrow();
+                    Document adopting =
+                            stored.content()
+                                    .edit(root ->
+                                            root.withObject("/metadata/annotations")
+                                                    .put(
+                                                            WorkloadAdoption.LABEL_ANNOTATION,
+                                                            "tool=true"));
+                    federation.write(Write.update(member, adopting, stored.revision()));
+                    return adopting.equals(stored.content());
+                });
+        place(type, "v1", "ConfigMap", "'data': {'a': '1', 'old': '2'}");
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> fra.find(type, "shop", "web").orElseThrow().annotations().size() > 0);
+
+        edit(type, root -> root.withObject("/data").put("a", "5").remove("old"));
+
+        Document copy =
+                await().atMost(AWAIT_TIMEOUT)
+                        .until(
+                                () -> fra.find(type, "shop", "web").orElseThrow(),
+                                found -> found.text("data", "a").equals("5"));
+        assertThat(copy.at("data").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("a", "extra", "local");
+        assertThat(copy.labels()).doesNotContainKey("tool");
+        assertThat(copy.items("metadata", "managedFields"))
+                .map(entry -> entry.path("manager").asText())
+                .contains("operator")
+                .doesNotContain("tool");
     }
 
     @Test

@@ -182,6 +182,11 @@ public final class MemberConnection implements AutoCloseable {
             return true;
         }
 
+        /** Returns the key of the label by which an apply adopts the object from another tool. */
+        default Optional<String> adoptionLabel(Document existing) {
+            return Optional.empty();
+        }
+
         /**
          * Returns the body to write over {@code existing}, with the values that the member owns.
          */
@@ -225,7 +230,9 @@ public final class MemberConnection implements AutoCloseable {
         boolean needsFieldManagers =
                 cached.filter(found ->
                                 ManagedMetadata.isWrittenOnlyByOthers(found)
-                                        || !new StaleFields(object, found).isEmpty()
+                                        || !new StaleFields(
+                                                        object, found, guard.adoptionLabel(found))
+                                                .isEmpty()
                                         || !Placeholders.filledPaths(object, found).isEmpty())
                         .isPresent();
         MemberApi.Response response = new MemberApi.Response(409, Document.empty());
@@ -279,7 +286,7 @@ public final class MemberConnection implements AutoCloseable {
         Document body = guard.retainMemberFields(object, existing);
         Document live = existing;
         if (existing.has("metadata", "managedFields")) {
-            var stale = new StaleFields(body, existing);
+            var stale = new StaleFields(body, existing, guard.adoptionLabel(existing));
             if (!stale.isEmpty()) {
                 MemberApi.Response takenOver = sendPatch(path, stale.takeOver(), existing);
                 if (!takenOver.isSuccess()) {

@@ -11,14 +11,16 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The fields of a live object that must go when a manifest is applied: the other branch of a union,
- * and a default whose source has changed. Server-side apply removes only what the applier owns, and
- * nobody owns a default. So Portolan first takes these fields over, which changes no value, and the
- * apply then removes them in the same write as the rest. Pure.
+ * a default whose source has changed, and the label with which a former tool claims the object.
+ * Server-side apply removes only what the applier owns, and nobody owns a default. So Portolan
+ * first takes these fields over, which changes no value, and the apply then removes them in the
+ * same write as the rest. Pure.
  *
  * @see <a
  *     href="https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management">Field
@@ -34,13 +36,26 @@ final class StaleFields {
     /** The fields that stay if another manager has set them. */
     private final List<AppliedField> defaults = new ArrayList<>();
 
+    /** The label of the tool that managed the object before this apply adopts it. */
+    private final Optional<AppliedField> formerLabel;
+
     private final Document manifest;
     private final Document live;
 
     StaleFields(Document manifest, Document live) {
+        this(manifest, live, Optional.empty());
+    }
+
+    /**
+     * @param adoptionLabel the key of the label by which the apply adopts the object, if it does
+     */
+    StaleFields(Document manifest, Document live, Optional<String> adoptionLabel) {
         this.manifest = manifest;
         this.live = live;
-        AppliedField spec = AppliedField.root(manifest.node(), live).field("spec");
+        AppliedField root = AppliedField.root(manifest.node(), live);
+        formerLabel = adoptionLabel.map(root.field("metadata").field("labels")::field);
+        formerLabel.ifPresent(branches::add);
+        AppliedField spec = root.field("spec");
         switch (ResourceType.groupOf(manifest.apiVersion()) + "/" + manifest.kind()) {
             case "apps/Deployment",
                     "apps/StatefulSet",
@@ -66,19 +81,25 @@ final class StaleFields {
 
     /**
      * Returns the merge patch that gives the fields to Portolan. The live object must have its
-     * {@code managedFields}.
+     * {@code managedFields}. A former tool loses all its fields, because no apply could remove one
+     * that it shares. They keep their values.
      */
     Document takeOver() {
         return Document.empty()
                 .edit(root -> {
                     ArrayNode managers = root.withArray("/metadata/managedFields");
-                    live.items("metadata", "managedFields")
+                    live.items("metadata", "managedFields").stream()
+                            .filter(manager -> !isFormerTool(manager))
                             .forEach(manager -> managers.add(manager.<JsonNode>deepCopy()));
                     branches.forEach(field -> managers.forEach(field::removeFrom));
                     ObjectNode own = ownEntry(managers);
                     branches.forEach(field -> field.addTo(own));
                     defaults.forEach(field -> field.addTo(own));
                 });
+    }
+
+    private boolean isFormerTool(JsonNode manager) {
+        return formerLabel.filter(label -> label.isOwnedBy(manager)).isPresent();
     }
 
     private ObjectNode ownEntry(ArrayNode managers) {

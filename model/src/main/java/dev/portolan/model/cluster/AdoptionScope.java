@@ -19,11 +19,14 @@ public record AdoptionScope(boolean otherFederations, String label) {
                 member.text("metadata", "annotations", WorkloadAdoption.LABEL_ANNOTATION));
     }
 
+    /** Returns the key of the label; empty for none. */
+    public String labelKey() {
+        return label.substring(0, Math.max(0, label.indexOf('=')));
+    }
+
     /** Returns true if the object has the label. */
     public boolean selects(Document object) {
         int equals = label.indexOf('=');
-        return equals > 0
-                && label.substring(equals + 1)
-                        .equals(object.labels().get(label.substring(0, equals)));
+        return equals > 0 && label.substring(equals + 1).equals(object.labels().get(labelKey()));
     }
 }

@@ -18,7 +18,8 @@ public final class WorkloadAdoption {
 
     /**
      * On a MemberCluster, allows the adoption of the objects that have a label, given as {@code
-     * KEY=VALUE}. Other tools mark their objects in this way.
+     * KEY=VALUE}. Other tools mark their objects in this way. The adoption removes the label,
+     * unless the template has it too.
      */
     public static final String LABEL_ANNOTATION = "portolan.dev/adopt-label";
 

@@ -98,6 +98,14 @@ record ApplyGuard(
                 || adoption.selects(existing);
     }
 
+    @Override
+    public Optional<String> adoptionLabel(Document existing) {
+        return adoption.selects(existing)
+                        && !existing.has("metadata", "labels", ManagedMetadata.FEDERATION)
+                ? Optional.of(adoption.labelKey())
+                : Optional.empty();
+    }
+
     /** A revision of a lost state is not comparable. */
     static Optional<String> checkRevision(Document existing, Revision own, ControlState control) {
         return ManagedMetadata.revision(existing)
