@@ -3,7 +3,6 @@ package dev.portolan.propagation.copies;
 import static dev.portolan.members.MemberTestManifests.configMap;
 import static dev.portolan.members.MemberTestManifests.deployment;
 import static dev.portolan.members.MemberTestManifests.json;
-import static dev.portolan.propagation.copies.PropagationCostTest.create;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,14 +36,14 @@ class NewDefinitionsTest {
     private ModelFederation federation;
 
     NewDefinitionsTest() {
-        create(
+        PropagationCostTest.create(
                 store,
                 ResourceType.MEMBER_CLUSTERS,
                 json("{'metadata': {'name': 'fra'}, 'spec': {'endpoint': 'https://a'}}"));
-        create(store, DEFINITION.type(), GooseKind.DEFINITION);
-        create(store, ResourceType.CONFIG_MAPS, configMap("settings"));
-        create(store, OPERATOR.type(), deployment("operator", 1));
-        create(
+        PropagationCostTest.create(store, DEFINITION.type(), GooseKind.DEFINITION);
+        PropagationCostTest.create(store, ResourceType.CONFIG_MAPS, configMap("settings"));
+        PropagationCostTest.create(store, OPERATOR.type(), deployment("operator", 1));
+        PropagationCostTest.create(
                 store,
                 ResourceType.PLACEMENTS,
                 json(
@@ -53,7 +52,7 @@ class NewDefinitionsTest {
                          'spec': {'workload': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'operator'}, 'replicas': 1,
                           'clusters': [{'cluster': 'fra', 'replicas': 1}], 'dependencies': [{'plural': 'configmaps', 'name': 'settings'}]}}
                         """));
-        create(
+        PropagationCostTest.create(
                 store,
                 ResourceType.PLACEMENTS,
                 json(
