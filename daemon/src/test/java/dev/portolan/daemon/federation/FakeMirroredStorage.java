@@ -174,10 +174,7 @@ final class FakeMirroredStorage implements AutoCloseable {
 
     private void runPod(Site site, Site peer) {
         MirroredMember member = site.member;
-        member.hasPod =
-                member.find("/apis/apps/v1/namespaces/shop/statefulsets/db")
-                        .filter(workload -> workload.at("spec", "replicas").asInt() > 0)
-                        .isPresent();
+        member.runWorkload();
         if (member.hasPod) {
             site.podSeen = Instant.now();
         }

@@ -154,7 +154,7 @@ final class MirroredMember implements AutoCloseable {
         metadata: {name: one}
         status:
           networkFenceClientStatus:
-            - {networkFenceClassName: blocklist, clientDetails: [{id: one, cidrs: [%2$s]}]}
+            - {networkFenceClassName: blocklist, ClientDetails: [{id: one, cidrs: [%2$s]}]}
         ---
         apiVersion: csiaddons.openshift.io/v1alpha1
         kind: NetworkFenceClass
@@ -199,6 +199,31 @@ final class MirroredMember implements AutoCloseable {
                                                 /* running= */ false,
                                                 "")
                                         : method.invoke(PodFence.COOPERATIVE, arguments));
+    }
+
+    /** Updates {@link #hasPod} from the StatefulSet, and reports the pod as ready. */
+    void runWorkload() {
+        String path = "/apis/apps/v1/namespaces/shop/statefulsets/db";
+        Optional<Document> found = find(path);
+        hasPod = found.filter(workload -> workload.at("spec", "replicas").asInt() > 0).isPresent();
+        found.map(workload -> workload.at("metadata", "generation"))
+                .filter(generation ->
+                        !generation.equals(found.get().at("status", "observedGeneration")))
+                .ifPresent(generation -> {
+                    String status =
+                            """
+                            {"status": {"observedGeneration": %1$s, "replicas": %2$d, "updatedReplicas": %2$d,
+                                        "readyReplicas": %2$d, "availableReplicas": %2$d}}
+                            """
+                                    .formatted(generation, hasPod ? 1 : 0);
+                    // The workload may be gone by now.
+                    var _ =
+                            admin.send(
+                                    "PATCH",
+                                    path + "/status",
+                                    "application/merge-patch+json",
+                                    status);
+                });
     }
 
     /** Stops the agent. Its gate stays open until the lease ends. */
