@@ -37,6 +37,7 @@ rules:
   - {apiGroups: [""], resources: [persistentvolumes], verbs: [create, update]}
   - {apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list]}
   - {apiGroups: [replication.storage.openshift.io], resources: [volumereplications], verbs: [get, create, update]}
+  - {apiGroups: [replication.storage.openshift.io], resources: [volumereplications/status], verbs: [update]}
   - {apiGroups: [replication.storage.openshift.io], resources: [volumereplicationclasses], verbs: [get]}
   - {apiGroups: [csiaddons.openshift.io], resources: [networkfences], verbs: [get, list, create, update]}
   - {apiGroups: [csiaddons.openshift.io], resources: [networkfences/status], verbs: [update]}

@@ -296,13 +296,13 @@ class CsiAddonsIT {
     }
 
     private void resumesAfterACancelledMove(Site primary, Site target) {
-        storage.completesDemotions = false;
+        storage.reportsDemotions = false;
         String operation = request("Relocate", "target: " + target.member.name);
         eventually(() -> assertThat(primary.isPrimary).isFalse());
 
         ControlClient.require(federation.client().send("DELETE", operation, "", ""), operation);
         eventually(() -> assertThat(status().epoch().value()).isEqualTo(4));
-        storage.completesDemotions = true;
+        storage.reportsDemotions = true;
         awaitProtectedOn(primary);
     }
 

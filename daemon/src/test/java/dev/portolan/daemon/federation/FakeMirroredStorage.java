@@ -90,7 +90,9 @@ final class FakeMirroredStorage implements AutoCloseable {
     /** Whether the storage takes snapshots, and its progress is reported. */
     volatile boolean mirrors = true;
 
-    volatile boolean completesDemotions = true;
+    /** Whether a demotion reaches the status. csi-addons drops its report if the spec changed. */
+    volatile boolean reportsDemotions = true;
+
     volatile boolean fencingWorks = true;
     volatile boolean mayResync;
 
@@ -241,12 +243,17 @@ final class FakeMirroredStorage implements AutoCloseable {
         Map<String, Object> status = new LinkedHashMap<>();
         boolean degraded = false;
         if (wantsPrimary) {
-            if (!site.isPrimary && !promote(site, peer)) {
+            // csi-addons trusts its own last report, and does not ask the storage.
+            boolean isReported = request.text("status", "state").equals("Primary");
+            if (!isReported && !site.isPrimary && !promote(site, peer)) {
                 return;
             }
             mirror(site, status);
         } else {
             degraded = !demote(site, autoResync);
+            if (!reportsDemotions) {
+                return;
+            }
         }
         status.put("state", wantsPrimary ? "Primary" : "Secondary");
         status.put("observedGeneration", generation);
@@ -301,7 +308,7 @@ final class FakeMirroredStorage implements AutoCloseable {
             site.hasResynced = true;
         }
         site.image.mirror();
-        return completesDemotions && site.image.reportsInSync();
+        return site.image.reportsInSync();
     }
 
     private void fence(Site site, Site peer, Document fence) {

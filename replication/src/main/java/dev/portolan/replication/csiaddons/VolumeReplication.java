@@ -65,6 +65,15 @@ public final class VolumeReplication {
 
     /** Asks for a promotion, which csi-addons forces if the peer has not been demoted. */
     public void promote(Epoch epoch, Instant now) {
+        if (object.text("spec", "replicationState").equals("secondary")
+                && object.text("status", "state").equals("Primary")) {
+            // csi-addons skips the promotion in this state, even if it has demoted the volume and
+            // only failed to report that.
+            object =
+                    api.saveStatus(
+                            StorageKind.VolumeReplication,
+                            object.edit(root -> root.putObject("status")));
+        }
         String since = annotation(PRIMARY_SINCE).orElseGet(now::toString);
         request(
                 "primary",

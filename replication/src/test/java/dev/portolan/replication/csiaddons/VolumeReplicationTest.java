@@ -15,6 +15,8 @@ class VolumeReplicationTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final String COPIED_AT_NOON = "'lastSyncTime': '" + NOON + "'";
 
+    private final FakeStorageApi api = new FakeStorageApi();
+
     @ParameterizedTest
     @CsvSource({"Primary, 3, true", "Primary, 2, false", "Secondary, 3, false"})
     void onlyAReportOnTheCurrentGenerationCounts(String state, int observed, boolean isPrimary) {
@@ -62,8 +64,24 @@ class VolumeReplicationTest {
         assertThat(replication.awaitsFirstCopy()).isTrue();
     }
 
-    private static VolumeReplication withStatus(String status) {
-        var api = new FakeStorageApi();
+    @Test
+    void aPromotionClearsAStatusThatPredatesTheDemotion() {
+        VolumeReplication replication = withStatus("'state': 'Primary'");
+        replication.promote(new Epoch(1), NOON);
+        replication.promote(new Epoch(2), NOON);
+        assertThat(reportedState()).isEqualTo("Primary");
+
+        replication.demote();
+        replication.promote(new Epoch(3), NOON);
+
+        assertThat(reportedState()).isEmpty();
+    }
+
+    private String reportedState() {
+        return api.require(StorageKind.VolumeReplication, "data").text("status", "state");
+    }
+
+    private VolumeReplication withStatus(String status) {
         api.put(
                 StorageKind.VolumeReplication,
                 "data",
