@@ -12,6 +12,9 @@
 // During the pause, the watchdog keeps those with the prefix frozen. At the deadline it renames the file to *.expired, kills
 // every process in the others, and deletes the file once they are empty.
 //
+// CRI-O's sandbox has no process to kill, and the kubelet would restart the containers in it without the gate. So such a pod stays
+// frozen, and counts as not empty, until the agent has stopped the sandbox and removed its cgroup.
+//
 // If WATCHDOG_DEVICE names a hardware watchdog, that resets the node before the earliest deadline unless this process lives.
 // DIR/device.error exists while that does not work.
 //
@@ -43,6 +46,7 @@
 #define ADMIT_SIGNAL SIGURG
 #define TICK_MICROS 50000
 #define NEVER LLONG_MAX
+#define CRIO_SANDBOX "crio-????????????????????????????????????????????????????????????????"
 #define MAX_DEVICE_SECONDS 60
 #define DEVICE_PING_MILLIS 500
 // A device must accept this timeout. When a lease needs a shorter one than it has, the pods are killed early.
@@ -85,8 +89,17 @@ static bool write_text(const char *directory, const char *name, const char *text
     return written;
 }
 
+static int freeze_cgroup(const char *cgroup) {
+    return write_text(cgroup, "freezer.state", "FROZEN") || write_text(cgroup, "cgroup.freeze", "1");
+}
+
+static void thaw_cgroup(const char *cgroup) {
+    if (!write_text(cgroup, "freezer.state", "THAWED")) write_text(cgroup, "cgroup.freeze", "0");
+}
+
 // Kills the processes in a cgroup and its descendants. Returns how many there were, or at least 1 if it could not find out.
-static int kill_cgroup(const char *cgroup) {
+// Unless `thawed` is NULL, it names a cgroup to which the killed processes move, and in which they can die.
+static int kill_processes(const char *cgroup, const char *thawed) {
     DIR *children = opendir(cgroup);
     if (children == NULL) return errno != ENOENT;
     char path[PATH_MAX];
@@ -97,24 +110,43 @@ static int kill_cgroup(const char *cgroup) {
         found += errno != ENOENT;
     } else {
         for (int pid; fscanf(processes, "%d", &pid) == 1; found++) {
-            if (pid > 1) kill(pid, SIGKILL);
+            char text[16];
+            snprintf(text, sizeof text, "%d", pid);
+            if (pid > 1 && kill(pid, SIGKILL) == 0 && thawed != NULL) write_text(thawed, "cgroup.procs", text);
         }
         fclose(processes);
     }
     for (struct dirent *child; (child = readdir(children)) != NULL;) {
         if (child->d_type == DT_DIR && child->d_name[0] != '.' &&
             snprintf(path, sizeof path, "%s/%s", cgroup, child->d_name) < (int)sizeof path) {
-            found += kill_cgroup(path);
+            found += kill_processes(path, thawed);
+            thaw_cgroup(path);
         }
     }
     closedir(children);
-    // In cgroup v1 a frozen process dies only when it is thawed. In both versions, the pod could not restart while frozen.
-    if (!write_text(cgroup, "freezer.state", "THAWED")) write_text(cgroup, "cgroup.freeze", "0");
     return found;
 }
 
-static int freeze_cgroup(const char *cgroup) {
-    return write_text(cgroup, "freezer.state", "FROZEN") || write_text(cgroup, "cgroup.freeze", "1");
+static bool has_file(const char *cgroup, const char *pattern) {
+    char path[PATH_MAX];
+    glob_t files;
+    if (snprintf(path, sizeof path, "%s/%s", cgroup, pattern) >= (int)sizeof path || glob(path, GLOB_NOSORT, NULL, &files) != 0) return false;
+    globfree(&files);
+    return true;
+}
+
+// Returns 0 once the pod can start again only through its gate.
+static int kill_pod(const char *cgroup) {
+    // In cgroup v1 a frozen process dies only when it is thawed. In both versions, the pod could not restart while frozen.
+    if (!has_file(cgroup, CRIO_SANDBOX)) {
+        int found = kill_processes(cgroup, NULL);
+        thaw_cgroup(cgroup);
+        return found;
+    }
+    char parent[PATH_MAX + sizeof "/.."];
+    snprintf(parent, sizeof parent, "%s/..", cgroup);
+    freeze_cgroup(cgroup);
+    return 1 + kill_processes(cgroup, has_file(cgroup, "freezer.state") ? parent : NULL);
 }
 
 // Applies an action to the cgroups in the remaining lines of one kind, and returns the sum of its results.
@@ -156,9 +188,15 @@ static void expire_if_due(const char *lease) {
 }
 
 static void kill_pods(const char *expired) {
-    FILE *file = fopen(expired, "re");
+    FILE *file = fopen(expired, "r+e");
     if (file == NULL) return;
-    int found = for_each_cgroup(file, "", kill_cgroup);
+    int found = 0;
+    off_t start = 0;
+    for (char line[PATH_MAX]; fgets(line, sizeof line, file) != NULL; start = ftello(file)) {
+        line[strcspn(line, "\n")] = '\0';
+        // A dead pod is struck out. Otherwise its next sandbox could be killed while the last pod's is stopped, and so on forever.
+        if (line[0] == '/' && (kill_pod(line) > 0 || pwrite(fileno(file), "#", 1, start) != 1)) found++;
+    }
     fclose(file);
     if (found == 0) unlink(expired);
 }

@@ -23,6 +23,7 @@ import dev.portolan.replication.kubernetes.NodeNetwork;
 import dev.portolan.replication.mover.PeerTls;
 import dev.portolan.replication.mover.Revocations;
 import dev.portolan.replication.node.HolderPod;
+import dev.portolan.replication.node.KilledSandboxes;
 import dev.portolan.replication.node.LocalPods;
 import dev.portolan.replication.node.NodeClaimMounts;
 import dev.portolan.replication.node.NodeFiles;
@@ -202,6 +203,8 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                     new OrphanedGates(api, System::nanoTime)::poll,
                     ports,
                     options);
+            agent.repeat(
+                    "killed-sandboxes", new KilledSandboxes(watchdog, files)::poll, ports, options);
             return agent;
         };
     }

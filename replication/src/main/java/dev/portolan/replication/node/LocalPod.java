@@ -19,11 +19,11 @@ import java.util.Optional;
  * A pod on this node, as the API server and the kernel show it at one moment.
  *
  * @param cgroup empty before the kubelet has created it
- * @param hasProcesses whether its sandbox runs, which means that its volumes are mounted
+ * @param hasSandbox whether its sandbox exists, which means that its volumes are mounted
  * @param gate the process of its gate container, while that blocks the pod
  */
 record LocalPod(
-        Document object, Optional<PodCgroup> cgroup, boolean hasProcesses, Optional<Long> gate) {
+        Document object, Optional<PodCgroup> cgroup, boolean hasSandbox, Optional<Long> gate) {
 
     /**
      * A field that {@link #reduce} adds to the spec, from which it drops the other init containers.
@@ -167,13 +167,13 @@ record LocalPod(
         return object.has("metadata", "deletionTimestamp");
     }
 
-    /** Returns true if the pod has passed its gate and has processes. */
+    /** Returns true if the pod has passed its gate and has its sandbox. */
     boolean isRunning() {
         return mayWrite() && GateContainer.hasAdmitted(object);
     }
 
     /** Returns true if the pod's own containers run, or may start without passing the gate. */
     boolean mayWrite() {
-        return !isHolder() && (!isGated() || (hasProcesses && gate.isEmpty()));
+        return !isHolder() && (!isGated() || (hasSandbox && gate.isEmpty()));
     }
 }

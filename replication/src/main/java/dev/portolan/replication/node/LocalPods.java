@@ -90,7 +90,7 @@ public final class LocalPods {
         return new LocalPod(
                 pod,
                 cgroup,
-                !processes.isEmpty(),
+                !processes.isEmpty() || (cgroup.isPresent() && !cgroup.get().sandboxes().isEmpty()),
                 gate.filter(pid -> !admittedGates.contains(pid)));
     }
 }

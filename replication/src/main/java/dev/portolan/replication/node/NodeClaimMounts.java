@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the directory or block device at which the kubelet has mounted a claim on this node. A
- * claim counts as mounted only while a pod that uses it has processes: before and after, the same
+ * claim counts as mounted only while a pod that uses it has a sandbox: before and after, the same
  * path may be an empty directory of the node. Thread-safe.
  */
 public final class NodeClaimMounts implements ClaimMounts {
@@ -74,7 +74,7 @@ public final class NodeClaimMounts implements ClaimMounts {
     private Optional<Volume> mounted(Namespace namespace, String claim) {
         resolved.keySet().removeIf(mount -> !mount.pod().exists());
         return pods.using(namespace, List.of(claim)).stream()
-                .filter(pod -> pod.hasProcesses() && !pod.isTerminating())
+                .filter(pod -> pod.hasSandbox() && !pod.isTerminating())
                 .findFirst()
                 .map(pod -> {
                     var mount = new Mount(pod.cgroup().orElseThrow(), claim);

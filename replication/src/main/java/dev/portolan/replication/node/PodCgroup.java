@@ -26,6 +26,9 @@ record PodCgroup(Path directory) {
     private static final byte[] GATE_COMMAND_LINE =
             (String.join("\0", GateContainer.COMMAND) + "\0").getBytes(UTF_8);
 
+    private static final String SANDBOX_PREFIX = "crio-";
+    private static final int SANDBOX_ID_LENGTH = 64;
+
     /** Finds a pod's cgroup, for the kubelet's cgroupfs and systemd drivers. */
     static Optional<PodCgroup> find(NodeFiles node, String podUid) throws IOException {
         Path mount = node.resolve(node.cgroupDirectory());
@@ -59,6 +62,24 @@ record PodCgroup(Path directory) {
             found.addAll(new PodCgroup(child).processes());
         }
         return found;
+    }
+
+    /**
+     * Returns the IDs of the pod's CRI-O sandboxes, each of which has a cgroup but no process. With
+     * the cgroupfs driver, the IDs of containers are among them. {@code fence.c} has the same rule.
+     */
+    List<String> sandboxes() throws IOException {
+        return children(directory).stream()
+                .map(PodCgroup::name)
+                .filter(name -> name.startsWith(SANDBOX_PREFIX))
+                .map(name -> name.substring(SANDBOX_PREFIX.length()))
+                .filter(id -> id.length() == SANDBOX_ID_LENGTH)
+                .toList();
+    }
+
+    /** Removes the empty cgroup of a stopped sandbox, which CRI-O would keep for a while. */
+    void removeSandbox(String id) throws IOException {
+        Files.deleteIfExists(directory.resolve(SANDBOX_PREFIX + id));
     }
 
     /** Returns the process of the pod's gate container, while that is running. */

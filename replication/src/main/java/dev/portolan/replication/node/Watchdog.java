@@ -9,7 +9,6 @@ import dev.portolan.model.volume.GroupName;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.math.BigDecimal;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,9 +16,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The agent's side of the node's watchdog, the process that kills pods when their lease ends. The
@@ -33,6 +35,7 @@ public final class Watchdog {
     private static final String LEASE = ".lease";
     private static final String HELD = ".held.lease";
     private static final String KILLED = ".killed.lease";
+    private static final String EXPIRED = ".expired";
     private static final String KILL_LINE = "";
     private static final String PAUSE_LINE = "pause ";
     private static final Duration NEVER = Duration.ofMillis(Long.MAX_VALUE);
@@ -157,9 +160,23 @@ public final class Watchdog {
         return kind + node.onNode(pod.directory());
     }
 
-    /** Returns the pods that are armed for a group, also by an earlier process of the agent. */
+    /**
+     * Returns the pods that are armed for a group, also by an earlier process of the agent. They
+     * include those that are still being killed, because the next expiry replaces their file.
+     */
     List<PodCgroup> armed(GroupName group) throws IOException {
-        return pods(file(group, LEASE), KILL_LINE);
+        Set<PodCgroup> pods = new LinkedHashSet<>(pods(file(group, LEASE), KILL_LINE));
+        pods.addAll(pods(file(group, LEASE + EXPIRED), KILL_LINE));
+        return List.copyOf(pods);
+    }
+
+    /** Returns the pods of all groups that the watchdog is killing. */
+    List<PodCgroup> expired() throws IOException {
+        List<PodCgroup> pods = new ArrayList<>();
+        for (Path file : files(EXPIRED)) {
+            pods.addAll(pods(file, KILL_LINE));
+        }
+        return pods;
     }
 
     List<PodCgroup> held(GroupName group) throws IOException {
@@ -174,23 +191,25 @@ public final class Watchdog {
                 .toList();
     }
 
-    /** Returns true if any group's pause has begun for a pod. */
+    /** Returns true if any group's pause has begun for a pod, or if the pod is being killed. */
     boolean pauses(PodCgroup pod) throws IOException {
-        if (!Files.isDirectory(node.resolve(nodeDirectory))) {
-            return false;
-        }
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(node.resolve(nodeDirectory), "*" + LEASE)) {
-            for (Path file : files) {
-                List<String> lines = lines(file);
-                if (lines.contains(line(PAUSE_LINE, pod))
-                        && Long.parseLong(lines.getFirst().replaceFirst(".* ", ""))
-                                <= uptime().toMillis()) {
-                    return true;
-                }
+        for (Path file : files(LEASE)) {
+            List<String> lines = lines(file);
+            if (lines.contains(line(PAUSE_LINE, pod))
+                    && Long.parseLong(lines.getFirst().replaceFirst(".* ", ""))
+                            <= uptime().toMillis()) {
+                return true;
             }
         }
-        return false;
+        return expired().contains(pod);
+    }
+
+    private List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(node.resolve(nodeDirectory))) {
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
     }
 
     private static List<String> lines(Path file) throws IOException {
@@ -203,7 +222,7 @@ public final class Watchdog {
 
     /** Returns true if no deadline is set for a group, and all pods of an expired one are dead. */
     boolean isDone(GroupName group) {
-        return !Files.exists(file(group, LEASE)) && !Files.exists(file(group, LEASE + ".expired"));
+        return !Files.exists(file(group, LEASE)) && !Files.exists(file(group, LEASE + EXPIRED));
     }
 
     /**

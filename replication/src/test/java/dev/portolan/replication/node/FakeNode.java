@@ -49,8 +49,26 @@ final class FakeNode implements NodeApi, AutoCloseable {
 
     /** Returns the fence of a newly started agent. */
     NodePodFence startAgent() {
-        var watchdog = new Watchdog(files, program, directory + "/run", List.of("--here"));
-        return new NodePodFence(this, new LocalPods(this, files), watchdog, "node-1", "image");
+        return new NodePodFence(this, new LocalPods(this, files), newWatchdog(), "node-1", "image");
+    }
+
+    KilledSandboxes killedSandboxes(Path socket) {
+        return new KilledSandboxes(newWatchdog(), socket);
+    }
+
+    private Watchdog newWatchdog() {
+        return new Watchdog(files, program, directory + "/run", List.of("--here"));
+    }
+
+    /** Gives a pod a sandbox as CRI-O does, without a process, and returns its ID. */
+    String addSandbox(String pod) throws IOException {
+        String id = "5a".repeat(32);
+        Path sandbox = Files.createTempDirectory(directory, "sandbox");
+        Files.writeString(sandbox.resolve("cgroup.procs"), "");
+        Files.writeString(Files.createDirectories(cgroup(pod)).resolve("cgroup.procs"), "");
+        // Like a cgroup, a link can be removed although it has files.
+        Files.createSymbolicLink(cgroup(pod).resolve("crio-" + id), sandbox);
+        return id;
     }
 
     NodeClaimMounts mounts() {

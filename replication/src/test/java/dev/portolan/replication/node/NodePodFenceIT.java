@@ -164,6 +164,63 @@ class NodePodFenceIT {
     }
 
     @Test
+    void aKilledPodStaysFrozenUntilTheRuntimeHasStoppedItsSandbox() throws Exception {
+        String sandbox = node.addSandbox("db-0");
+        Process database = node.startApplication("db-0");
+        Path freeze = freezerOf("db-0");
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+        Thread.sleep(GRACE);
+
+        assertThat(node.startApplication("db-0").waitFor(Duration.ofSeconds(5)))
+                .as("a container that the kubelet restarts is killed")
+                .isTrue();
+        node.killWatchdog();
+        fence.freeze(DATA).close();
+        assertThat(freeze).as("after a snapshot").hasContent("1");
+        fence.extend(DATA, LONG_LEASE);
+
+        Path socket = directory.resolve("cri");
+        KilledSandboxes sandboxes = node.killedSandboxes(socket);
+        await().untilAsserted(() ->
+                assertThatThrownBy(sandboxes::poll).hasMessageContaining("stays frozen"));
+        try (var runtime = new FakeRuntime(socket)) {
+            runtime.refusal = "busy";
+            assertThatThrownBy(sandboxes::poll).rootCause().hasMessageContaining("busy");
+            assertThat(fence.inspect(DATA).idle()).isFalse();
+
+            runtime.refusal = "";
+            sandboxes.poll();
+            assertThat(runtime.stopped).containsExactly(sandbox);
+        }
+        await().untilAsserted(() -> assertThat(freeze).hasContent("0"));
+        assertThat(fence.inspect(DATA).idle()).isTrue();
+    }
+
+    @Test
+    void aDeadPodMayReturnToItsGateWhileAnotherStillHasItsSandbox() throws Exception {
+        node.addPod("db-1", /* gated= */ true, "data");
+        node.addSandbox("db-1");
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+        Thread.sleep(GRACE);
+
+        assertThat(node.startGate("db-0").waitFor(GRACE)).isFalse();
+    }
+
+    @Test
+    void aSandboxWithoutProcessesHasItsClaimsMountedAndMayWrite() throws Exception {
+        bindDataTo(
+                "{\"claimRef\": {\"uid\": \"own\"}, \"hostPath\": {\"path\": \"/data\", \"type\":"
+                        + " \"Directory\"}}");
+        node.addSandbox("db-0");
+
+        assertThat(fence.inspect(DATA).idle()).isFalse();
+        assertThat(node.mounts().directory(SHOP, "data")).contains(Path.of("/data"));
+    }
+
+    @Test
     void aRestartedAgentKeepsPodsArmedWithoutTheApiServerAndRestartsTheWatchdog() throws Exception {
         Process database = node.startApplication("db-0");
         fence.extend(DATA, LONG_LEASE);
