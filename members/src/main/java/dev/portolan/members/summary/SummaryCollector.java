@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +60,20 @@ public final class SummaryCollector {
     /** The taints with which node autoscalers begin a drain. */
     private static final Set<String> DRAIN_TAINTS =
             Set.of("ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted");
+
+    /**
+     * Matches the keys of the taints that a new node keeps for a while after it has become ready:
+     * those of Kubernetes, of node autoscalers, and of drivers such as Cilium and Amazon's for EBS.
+     */
+    private static final Pattern STARTUP_TAINT =
+            Pattern.compile(
+                    """
+                    node\\.kubernetes\\.io/(not-ready|network-unavailable)\
+                    |node\\.cloudprovider\\.kubernetes\\.io/uninitialized\
+                    |(startup|ignore)-taint\\.cluster-autoscaler\\.kubernetes\\.io/.*\
+                    |karpenter\\.sh/unregistered\
+                    |.*/agent-not-ready\
+                    """);
 
     /** The part of a node that the traits of its pods depend on. */
     private record Host(PodGroup.Binding binding, Set<String> resources) {
@@ -374,8 +389,16 @@ public final class SummaryCollector {
                 !all.isEmpty() && all.stream().noneMatch(ObjectFields::isReady));
     }
 
+    /**
+     * A node that is still starting must not count: it would fill its node group, and the replicas
+     * that wait for it would leave.
+     */
     private static boolean isSchedulable(Document node) {
-
-        return ObjectFields.isReady(node) && !node.at("spec", "unschedulable").asBoolean();
+        return ObjectFields.isReady(node)
+                && !node.at("spec", "unschedulable").asBoolean()
+                && node.items("spec", "taints").stream()
+                        .filter(taint -> !taint.path("effect").asText().equals("PreferNoSchedule"))
+                        .noneMatch(taint ->
+                                STARTUP_TAINT.matcher(taint.path("key").asText()).matches());
     }
 }

@@ -2,6 +2,8 @@ package dev.portolan.members.summary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.informer.MemberSnapshot;
@@ -110,6 +112,30 @@ class SummaryTest {
                                 group.lastCreatedAt(),
                                 group.readySince()))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "startup-taint.cluster-autoscaler.kubernetes.io/cni, NoSchedule, 0",
+        "node.kubernetes.io/not-ready, NoExecute, 0",
+        "node.cloudprovider.kubernetes.io/uninitialized, NoSchedule, 0",
+        "node.cilium.io/agent-not-ready, NoSchedule, 0",
+        "node.cilium.io/agent-not-ready, PreferNoSchedule, 1",
+        "nvidia.com/gpu, NoSchedule, 1"
+    })
+    void aReadyNodeCountsOnlyOnceItHasLostItsStartupTaints(String key, String effect, int count) {
+        ResourceKey node = ResourceKey.of(ResourceType.NODES, "n0");
+        nodes =
+                nodes.with(
+                        node,
+                        requireNonNull(nodes.get(node))
+                                .edit(root ->
+                                        root.withArray("/spec/taints")
+                                                .addObject()
+                                                .put("key", key)
+                                                .put("effect", effect)));
+
+        assertThat(agent.collect().nodes().shapes()).hasSize(count);
     }
 
     @Test
