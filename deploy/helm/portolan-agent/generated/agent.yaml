@@ -74,7 +74,9 @@ spec:
   replicas: 1
   selector: {matchLabels: {app.kubernetes.io/name: portolan-agent}}
   template:
-    metadata: {labels: {app.kubernetes.io/name: portolan-agent}}
+    metadata:
+      labels: {app.kubernetes.io/name: portolan-agent}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       serviceAccountName: portolan-agent
       priorityClassName: portolan-agent

@@ -62,7 +62,9 @@ spec:
   strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
   selector: {matchLabels: {app.kubernetes.io/name: portolan-gateway}}
   template:
-    metadata: {labels: {app.kubernetes.io/name: portolan-gateway}}
+    metadata:
+      labels: {app.kubernetes.io/name: portolan-gateway}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,no-token"}
     spec:
       serviceAccountName: portolan-gateway
       priorityClassName: portolan-agent

@@ -34,7 +34,9 @@ metadata: {name: portolan-standby-dns, namespace: portolan-system}
 spec: # without replicas, so that a later join keeps the number that an administrator sets
   selector: {matchLabels: {app.kubernetes.io/name: portolan-standby-dns}}
   template:
-    metadata: {labels: {app.kubernetes.io/name: portolan-standby-dns}}
+    metadata:
+      labels: {app.kubernetes.io/name: portolan-standby-dns}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       serviceAccountName: portolan-standby-dns
       priorityClassName: portolan-agent
