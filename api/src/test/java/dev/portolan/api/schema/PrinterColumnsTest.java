@@ -96,8 +96,9 @@ class PrinterColumnsTest {
                 metadata: {name: v1.example.com, creationTimestamp: "2026-03-01T11:54:30Z"}
                 spec: {service: {namespace: kube-system, name: metrics}}
                 status: {conditions: [%s]}
-                """;
-        assertThat(row(KindRegistry.federation(), 0, manifest.formatted(condition)))
+                """
+                        .formatted(condition);
+        assertThat(row(KindRegistry.federation(), 0, manifest))
                 .isEqualTo(
                         "Name=v1.example.com | Service=kube-system/metrics | Available=%s |"
                                 + " Age=5m30s",
