@@ -41,91 +41,6 @@ class TraefikIT {
                     "backendtlspolicies v1 BackendTLSPolicy Namespaced",
                     "referencegrants v1beta1 ReferenceGrant Namespaced");
 
-    /** The manifests spell out the Gateway API's defaults, which the stand-in CRDs lack. */
-    private static final String TRAEFIK =
-            """
-            apiVersion: rbac.authorization.k8s.io/v1
-            kind: ClusterRole
-            metadata: {name: traefik, labels: {portolan.dev/aggregate-to-member: "true"}}
-            rules: [{apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [get, list, watch, create, patch, delete]}]
-            ---
-            apiVersion: rbac.authorization.k8s.io/v1
-            kind: ClusterRoleBinding
-            metadata: {name: traefik}
-            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-            subjects: [{kind: ServiceAccount, name: default, namespace: %s}]
-            ---
-            {apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {name: traefik}, spec: {controllerName: traefik.io/gateway-controller}}
-            ---
-            apiVersion: gateway.networking.k8s.io/v1
-            kind: Gateway
-            metadata: {name: edge}
-            spec: {gatewayClassName: traefik, listeners: [{name: web, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: Same}}}]}
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: traefik}
-            spec:
-              hostNetwork: true
-              terminationGracePeriodSeconds: 0
-              volumes: [{name: program, hostPath: {path: "%s"}}]
-              containers:
-                - name: main
-                  image: "%s" # for its dynamic loader
-                  securityContext: {runAsUser: 0}
-                  volumeMounts: [{name: program, mountPath: /traefik}]
-                  env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}]
-                  command:
-                    - /traefik
-                    - --global.checkNewVersion=false
-                    - --entryPoints.web.address=:80
-                    - --providers.kubernetesIngress.ingressEndpoint.ip=$(NODE)
-                    - --providers.kubernetesGateway.statusAddress.ip=$(NODE)
-            """;
-
-    private static final String APPLICATION =
-            """
-            apiVersion: apps/v1
-            kind: Deployment
-            metadata: {name: web}
-            spec:
-              selector: {matchLabels: {app: web}}
-              template:
-                metadata: {labels: {app: web}}
-                spec:
-                  terminationGracePeriodSeconds: 0
-                  containers:
-                    - name: main
-                      image: busybox:1
-                      env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
-                      command: [sh, -c, "echo $NODE >/tmp/index.html; exec httpd -f -h /tmp"]
-            ---
-            {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
-            ---
-            apiVersion: networking.k8s.io/v1
-            kind: Ingress
-            metadata: {name: web}
-            spec: {rules: [{host: ingress.eu.traefik.lab.example, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}
-            ---
-            apiVersion: gateway.networking.k8s.io/v1
-            kind: HTTPRoute
-            metadata: {name: web}
-            spec:
-              hostnames: [httproute.eu.traefik.lab.example]
-              parentRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: edge}]
-              rules: [{matches: [{path: {type: PathPrefix, value: /}}], backendRefs: [{group: "", kind: Service, name: web, port: 80, weight: 1}]}]
-            ---
-            {apiVersion: portolan.dev/v1alpha1, kind: ZoneDelegation, metadata: {name: traefik}, spec: {zone: traefik.lab.example, namespaces: [%s]}}
-            """;
-
-    private static final String NAME =
-            """
-            apiVersion: portolan.dev/v1alpha1
-            kind: GlobalName
-            metadata: {name: %1$s}
-            spec: {hostname: %1$s.eu.traefik.lab.example, ttl: 5, route: {kind: %2$s, name: web}, strategy: Failover, members: [{cluster: beta}, {cluster: alpha}]}
-            """;
-
     private static final String UNBOUND =
             """
             server:
@@ -169,13 +84,13 @@ class TraefikIT {
                 "networking.k8s.io/v1 Ingress",
                 "gateway.networking.k8s.io/v1 HTTPRoute");
         MEMBERS.forEach(member -> KINDS.forEach(kind -> define(namespace.member(member), kind)));
-        eventually(() -> control.apply(APPLICATION.formatted(namespace.name())));
-        String manifests = TRAEFIK.formatted(namespace.name(), traefik, LabFederation.IMAGE);
+        eventually(() -> control.apply(application()));
+        String manifests = traefikManifests(traefik);
         for (String member : MEMBERS) {
             eventually(() -> namespace.member(member).apply(manifests));
         }
         for (String kind : List.of("Ingress", "HTTPRoute")) {
-            control.apply(NAME.formatted(kind.toLowerCase(Locale.ROOT), kind));
+            control.apply(globalName(kind));
         }
     }
 
@@ -253,5 +168,96 @@ class TraefikIT {
         assertThat(address).as(host).isNotEmpty();
         return programs.run(
                 "curl -sS -m 2 --resolve %1$s:80:%2$s http://%1$s/".formatted(host, address));
+    }
+
+    /** The manifests spell out the Gateway API's defaults, which the stand-in CRDs lack. */
+    private String traefikManifests(Path program) {
+        return """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRole
+        metadata: {name: traefik, labels: {portolan.dev/aggregate-to-member: "true"}}
+        rules: [{apiGroups: [gateway.networking.k8s.io], resources: [httproutes], verbs: [get, list, watch, create, patch, delete]}]
+        ---
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRoleBinding
+        metadata: {name: traefik}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
+        subjects: [{kind: ServiceAccount, name: default, namespace: %s}]
+        ---
+        {apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {name: traefik}, spec: {controllerName: traefik.io/gateway-controller}}
+        ---
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: Gateway
+        metadata: {name: edge}
+        spec: {gatewayClassName: traefik, listeners: [{name: web, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: Same}}}]}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: traefik}
+        spec:
+          hostNetwork: true
+          terminationGracePeriodSeconds: 0
+          volumes: [{name: program, hostPath: {path: "%s"}}]
+          containers:
+            - name: main
+              image: "%s" # for its dynamic loader
+              securityContext: {runAsUser: 0}
+              volumeMounts: [{name: program, mountPath: /traefik}]
+              env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}]
+              command:
+                - /traefik
+                - --global.checkNewVersion=false
+                - --entryPoints.web.address=:80
+                - --providers.kubernetesIngress.ingressEndpoint.ip=$(NODE)
+                - --providers.kubernetesGateway.statusAddress.ip=$(NODE)
+        """
+                .formatted(namespace.name(), program, LabFederation.IMAGE);
+    }
+
+    private String application() {
+        return """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: web}
+        spec:
+          selector: {matchLabels: {app: web}}
+          template:
+            metadata: {labels: {app: web}}
+            spec:
+              terminationGracePeriodSeconds: 0
+              containers:
+                - name: main
+                  image: busybox:1
+                  env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                  command: [sh, -c, "echo $NODE >/tmp/index.html; exec httpd -f -h /tmp"]
+        ---
+        {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+        ---
+        apiVersion: networking.k8s.io/v1
+        kind: Ingress
+        metadata: {name: web}
+        spec: {rules: [{host: ingress.eu.traefik.lab.example, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}
+        ---
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: web}
+        spec:
+          hostnames: [httproute.eu.traefik.lab.example]
+          parentRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: edge}]
+          rules: [{matches: [{path: {type: PathPrefix, value: /}}], backendRefs: [{group: "", kind: Service, name: web, port: 80, weight: 1}]}]
+        ---
+        {apiVersion: portolan.dev/v1alpha1, kind: ZoneDelegation, metadata: {name: traefik}, spec: {zone: traefik.lab.example, namespaces: [%s]}}
+        """
+                .formatted(namespace.name());
+    }
+
+    private String globalName(String kind) {
+        return """
+        apiVersion: portolan.dev/v1alpha1
+        kind: GlobalName
+        metadata: {name: %1$s}
+        spec: {hostname: %1$s.eu.traefik.lab.example, ttl: 5, route: {kind: %2$s, name: web}, strategy: Failover, members: [{cluster: beta}, {cluster: alpha}]}
+        """
+                .formatted(kind.toLowerCase(Locale.ROOT), kind);
     }
 }
