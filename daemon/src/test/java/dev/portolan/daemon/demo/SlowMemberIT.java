@@ -89,20 +89,10 @@ final class SlowMemberIT {
 
     @Test
     void aSlowMemberStaysReadyHoldsAReplicaAndTakesOver(@TempDir Path directory) throws Exception {
-        var timing =
-                new PortolanNode.LoopTiming(
-                        MembersOptions.DEMO.withFailureDetection(
-                                Duration.ofSeconds(6), Duration.ofSeconds(1)),
-                        ReplicationOptions.DEMO);
-        try (TestFederation federation =
-                TestFederation.start(
-                        SimulatedFleetSpec.demo().first(3).onFreePorts(NETWORK_OCTET),
-                        1,
-                        PortolanConfig.Telemetry.DEFAULTS,
-                        timing)) {
+        try (TestFederation federation = start(3)) {
             SimulatedCluster home = federation.fleet().members().getFirst();
             SimulatedCluster slow = federation.fleet().members().getLast();
-            slow.setAnswerDelay(timing.members().requestTimeout());
+            slow.setAnswerDelay(MembersOptions.DEMO.requestTimeout());
             slow.kill(); // Its agents and all watches start under the delay.
             restartBesideGatewayAgent(slow, directory);
             federation.apply(
@@ -149,6 +139,34 @@ final class SlowMemberIT {
                     .filteredOn(member -> member.name().equals(slow.name()))
                     .allMatch(member -> member.isReady() && member.isAgentReady());
         }
+    }
+
+    /** Its discovery is fast, as that of a real API server with a slow etcd. */
+    @Test
+    void aSlowMemberThatWasLostBecomesReadyAgain() throws Exception {
+        try (TestFederation federation = start(1)) {
+            SimulatedCluster slow = federation.fleet().members().getFirst();
+            slow.setAnswerDelay(MembersOptions.DEMO.requestTimeout().plusMillis(200));
+            slow.kill();
+            await().atMost(TIMEOUT)
+                    .until(() -> federation.members().stream().noneMatch(MemberCluster::isReady));
+
+            slow.restart();
+
+            await().atMost(TIMEOUT)
+                    .until(() -> federation.members().stream().allMatch(MemberCluster::isReady));
+        }
+    }
+
+    private static TestFederation start(int members) throws Exception {
+        return TestFederation.start(
+                SimulatedFleetSpec.demo().first(members).onFreePorts(NETWORK_OCTET),
+                1,
+                PortolanConfig.Telemetry.DEFAULTS,
+                new PortolanNode.LoopTiming(
+                        MembersOptions.DEMO.withFailureDetection(
+                                Duration.ofSeconds(6), Duration.ofSeconds(1)),
+                        ReplicationOptions.DEMO));
     }
 
     /** The gateway's agent starts while the API server is down. */

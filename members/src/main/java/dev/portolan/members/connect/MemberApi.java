@@ -52,7 +52,7 @@ public final class MemberApi {
     MemberApi(ClusterName member, KubernetesClient client, Duration timeout) {
         this.member = member;
         this.client = client;
-        deadline = new RequestDeadline(timeout);
+        deadline = new RequestDeadline(timeout, System::nanoTime);
         parsing = new MemoryAllowance(member, "the sum of its responses");
         listing = new MemoryAllowance(member, "the sum of its lists");
     }

@@ -1,23 +1,29 @@
 package dev.portolan.members.connect;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The time that requests to one API server get. It grows while the server or this process is slow,
- * so that a retry can succeed, and shrinks again with each fast answer. Thread-safe.
+ * so that a retry can succeed, and shrinks again with each fast answer. Fast answers do not count
+ * soon after a slow one, because a server with a slow etcd still answers discovery at once.
+ * Thread-safe.
  */
 final class RequestDeadline {
     private static final int MAX_FACTOR = 3;
 
     private final long minNanos;
     private final long maxNanos;
-    private final AtomicLong nanos;
+    private final LongSupplier nanoTime;
+    private volatile long nanos;
+    private long slowUntilNanos; // guarded by this
 
-    RequestDeadline(Duration initial) {
+    RequestDeadline(Duration initial, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        slowUntilNanos = nanoTime.getAsLong();
         minNanos = initial.toNanos();
         maxNanos = longest(initial).toNanos();
-        nanos = new AtomicLong(minNanos);
+        nanos = minNanos;
     }
 
     static Duration longest(Duration initial) {
@@ -25,12 +31,18 @@ final class RequestDeadline {
     }
 
     Duration current() {
-        return Duration.ofNanos(nanos.get());
+        return Duration.ofNanos(nanos);
     }
 
     /** Records a request that was answered, or has timed out, after this time. */
-    void record(Duration taken) {
-        nanos.updateAndGet(last ->
-                Math.clamp(Math.max(2 * taken.toNanos(), last - last / 4), minNanos, maxNanos));
+    synchronized void record(Duration taken) {
+        long now = nanoTime.getAsLong();
+        long needed = 2 * taken.toNanos();
+        if (needed > minNanos) {
+            slowUntilNanos = now + maxNanos;
+        } else if (now - slowUntilNanos < 0) {
+            return;
+        }
+        nanos = Math.clamp(Math.max(needed, nanos - nanos / 4), minNanos, maxNanos);
     }
 }

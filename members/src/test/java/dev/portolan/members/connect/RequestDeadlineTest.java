@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 
 final class RequestDeadlineTest {
-    private final RequestDeadline deadline = new RequestDeadline(Duration.ofSeconds(10));
+    private long nanoTime;
+    private final RequestDeadline deadline =
+            new RequestDeadline(Duration.ofSeconds(10), () -> nanoTime);
 
     @Test
     void growsWithEachTimeoutUpToALimitAndShrinksWithFastAnswers() {
@@ -16,9 +18,24 @@ final class RequestDeadlineTest {
         deadline.record(deadline.current());
         assertThat(deadline.current()).hasSeconds(30);
 
+        nanoTime += Duration.ofSeconds(30).toNanos();
+        recordFastAnswers();
+        assertThat(deadline.current()).hasSeconds(10);
+    }
+
+    @Test
+    void fastAnswersBetweenSlowOnesDoNotShrinkIt() {
+        for (int probe = 0; probe < 5; probe++) {
+            deadline.record(Duration.ofSeconds(11));
+            nanoTime += Duration.ofSeconds(20).toNanos();
+            recordFastAnswers();
+            assertThat(deadline.current()).hasSeconds(22);
+        }
+    }
+
+    private void recordFastAnswers() {
         for (int answer = 0; answer < 4; answer++) {
             deadline.record(Duration.ofMillis(5));
         }
-        assertThat(deadline.current()).hasSeconds(10);
     }
 }
