@@ -140,14 +140,8 @@ class JsonResponseIT {
                         .listen(0, "127.0.0.1")
                         .await()
                         .actualPort();
-        var anonymous = new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
-        Duration timeout = Duration.ofSeconds(20);
-        try (var clients = new MemberClientFactory(timeout);
-                var connection =
-                        new MemberConnection(
-                                member,
-                                clients.open("http://127.0.0.1:" + port, anonymous),
-                                timeout);
+        try (var clients = new MemberClientFactory(LoopbackClients.TIMEOUT);
+                var connection = LoopbackClients.connection(clients, member, port);
                 var client = LoopbackClients.streaming(vertx, member, port)) {
             var owners =
                     new OwnerChains(

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.connect.LoopbackClients;
 import dev.portolan.members.connect.MemberClientFactory;
-import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.view.ResourceMetricsSource.MemberUsage;
 
@@ -16,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
-import java.util.Optional;
 
 /** Tests the change from a member's metrics-server to its kubelets. */
 @Timeout(60)
@@ -69,14 +66,8 @@ class ResourceMetricsReaderIT {
                         .listen(0, "127.0.0.1")
                         .await()
                         .actualPort();
-        var anonymous = new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
-        Duration timeout = Duration.ofSeconds(20);
-        try (var clients = new MemberClientFactory(timeout);
-                var connection =
-                        new MemberConnection(
-                                member,
-                                clients.open("http://127.0.0.1:" + port, anonymous),
-                                timeout);
+        try (var clients = new MemberClientFactory(LoopbackClients.TIMEOUT);
+                var connection = LoopbackClients.connection(clients, member, port);
                 var client = LoopbackClients.streaming(vertx, member, port)) {
             var link = new MemberLink(client, connection, new FederationUid("ours"));
             return new ResourceMetricsReader(_ -> link, Duration.ZERO).usage(member);
