@@ -36,19 +36,18 @@ public final class HaproxyConfig {
             core.register_action("forward", {"tcp-res"}, function(txn)
               local step = 1 << 30 -- HAProxy counts in 32 bits.
               while txn.res:forward(step) == step do end
-              txn:set_var("txn.unsent", txn.res:output())
             end)
             """;
 
     /**
-     * Passes a server's reset or timeout on as a reset. A reset would discard the bytes that came
-     * with it, so a short last message, such as an error page, ends normally instead.
+     * Passes a server's reset or timeout on as a reset. It needs {@code tune.epoll.mask-events}:
+     * HAProxy otherwise stops reading at a hang-up that comes with data, and misses the error.
      */
     private static final String RESPONSE =
             """
               tcp-response inspect-delay 24d
               tcp-response content lua.forward
-              tcp-response content silent-drop rst-ttl 64 if { bc_err gt 0 } !{ var(txn.unsent) -m int 1:4096 }
+              tcp-response content silent-drop rst-ttl 64 if { bc_err gt 0 }
             """;
 
     /** No calling pod or member, and no called namespace, gets all connections of a frontend. */
@@ -61,6 +60,7 @@ public final class HaproxyConfig {
               server-state-file <state>
               lua-load-per-thread <script>
               tune.lua.session-timeout 0
+              tune.epoll.mask-events err,hup,rdhup
               log stdout format raw daemon notice
               ssl-default-bind-options ssl-min-ver TLSv1.3
               ssl-default-server-options ssl-min-ver TLSv1.3

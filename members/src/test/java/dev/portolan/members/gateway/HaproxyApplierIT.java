@@ -186,6 +186,22 @@ class HaproxyApplierIT {
                     assertThatThrownBy(client.getInputStream()::read)
                             .hasMessage("Connection reset");
                 }
+                for (int round = 0; round < 60; round++) {
+                    int size = List.of(100, 3000, 20_000).get(round % 3);
+                    try (Socket client = alpha.connect()) {
+                        try (Socket server = pod.accept()) {
+                            server.setSoLinger(true, 0);
+                            client.getOutputStream().write(7);
+                            assertThat(server.getInputStream().read()).isEqualTo(7);
+                            server.getOutputStream().write(new byte[size]);
+                        }
+                        assertThatThrownBy(
+                                        client.getInputStream()::readAllBytes,
+                                        "a reset right after %d bytes",
+                                        size)
+                                .hasMessage("Connection reset");
+                    }
+                }
                 try (Socket client = alpha.connect()) {
                     client.getOutputStream().write(7);
                     client.shutdownOutput();
