@@ -24,6 +24,7 @@
   <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
        Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
+    <module>interpreters</module>
     <module>model</module>
     <module>control/raft</module>
     <module>control/store</module>
@@ -47,6 +48,7 @@
     <module>config</module>
     <module>console</module>
     <module>telemetry</module>
+    <module>demo</module>
     <module>daemon</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -179,6 +181,16 @@
   <dependencyManagement>
     <dependencies>
       <!-- Modules -->
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-interpreters</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-demo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-model</artifactId>

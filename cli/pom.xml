@@ -33,10 +33,6 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-scheduler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.portolan</groupId>
       <artifactId>portolan-discovery</artifactId>
     </dependency>
     <dependency>
@@ -79,6 +75,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-scheduler</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

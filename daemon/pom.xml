@@ -125,7 +125,7 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-simulator</artifactId>
+      <artifactId>portolan-demo</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -19,14 +19,19 @@ spec:
     - {secretKey: password, remoteRef: {key: shop/database, property: password}}
 ---
 apiVersion: portolan.dev/v1alpha1
+kind: OverridePolicy
+metadata: {name: external-secrets}
+spec:
+  resourceSelectors: [{apiVersion: external-secrets.io/v1, kind: SecretStore}]
+  overrides:
+    - name: auth-mount # Vault has one mount of its Kubernetes authentication for each cluster
+      jsonPatch:
+        - {op: replace, path: /spec/provider/vault/auth/kubernetes/mountPath, valueExpression: "'kubernetes-' + cluster.name"}
+---
+apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata: {name: external-secrets}
 spec:
   resourceSelectors:
     - {apiVersion: external-secrets.io/v1, kind: SecretStore}
     - {apiVersion: external-secrets.io/v1, kind: ExternalSecret}
-  overrides:
-    - name: auth-mount # Vault has one mount of its Kubernetes authentication for each cluster
-      resourceSelectors: [{apiVersion: external-secrets.io/v1, kind: SecretStore}]
-      jsonPatch:
-        - {op: replace, path: /spec/provider/vault/auth/kubernetes/mountPath, valueExpression: "'kubernetes-' + cluster.name"}

@@ -31,12 +31,22 @@ spec:
           envFrom: [{configMapRef: {name: settings}}]
           resources: {requests: {cpu: 10m, memory: 16Mi}}
 ---
+# Override policies come first, so that no copy starts without them.
 apiVersion: portolan.dev/v1alpha1
-kind: PlacementPolicy
+kind: OverridePolicy
+metadata: {name: settings, namespace: news}
+spec:
+  resourceSelectors: [{apiVersion: v1, kind: ConfigMap, name: settings}]
+  overrides:
+    - name: euro
+      clusters: {labelSelector: {matchLabels: {area: eu}}}
+      jsonPatch: [{op: replace, path: /data/currency, value: EUR}]
+---
+apiVersion: portolan.dev/v1alpha1
+kind: OverridePolicy
 metadata: {name: web, namespace: news}
 spec:
-  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: web}]
-  replicas: {mode: Divide, division: Even}
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
   overrides:
     - name: identity
       env: [{name: MEMBER, valueExpression: cluster.name}]
@@ -45,7 +55,10 @@ spec:
       images: [{container: web, registry: docker.io/library}]
       env: [{name: CONSENT_KEY, valueFrom: {secretKeyRef: {name: consent, key: key}}}]
       labels: {set: {regulation: gdpr}}
-    - name: euro
-      clusters: {labelSelector: {matchLabels: {area: eu}}}
-      resourceSelectors: [{apiVersion: v1, kind: ConfigMap, name: settings}]
-      jsonPatch: [{op: replace, path: /data/currency, value: EUR}]
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: web, namespace: news}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: web}]
+  replicas: {mode: Divide, division: Even}

@@ -7,17 +7,23 @@ spec:
   perCluster: [{clusters: {clusterNames: [aws-frankfurt]}, hard: {requests.cpu: "1"}}]
 ---
 apiVersion: portolan.dev/v1alpha1
-kind: PlacementPolicy
+kind: OverridePolicy
 metadata: {name: search}
 spec:
   resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: search}]
-  replicas: {mode: Duplicate}
   overrides:
     - name: busiest
       clusters: {clusterNames: [aws-frankfurt]}
       jsonPatch:
         - {op: replace, path: /spec/replicas, value: 3}
         - {op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: 200m}
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: search}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment, name: search}]
+  replicas: {mode: Duplicate}
 ---
 apiVersion: apps/v1
 kind: Deployment

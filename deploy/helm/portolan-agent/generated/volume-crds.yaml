@@ -3,9 +3,9 @@
 apiVersion: "apiextensions.k8s.io/v1"
 kind: "CustomResourceDefinition"
 metadata:
-  name: "volumegroups.portolan.dev"
+  name: "volumegroups.internal.portolan.dev"
 spec:
-  group: "portolan.dev"
+  group: "internal.portolan.dev"
   scope: "Namespaced"
   names:
     kind: "VolumeGroup"
@@ -13,8 +13,6 @@ spec:
     singular: "volumegroup"
     shortNames:
     - "vg"
-    categories:
-    - "portolan-internal"
   versions:
   - name: "v1alpha1"
     served: true
@@ -987,16 +985,14 @@ spec:
 apiVersion: "apiextensions.k8s.io/v1"
 kind: "CustomResourceDefinition"
 metadata:
-  name: "volumedrills.portolan.dev"
+  name: "volumedrills.internal.portolan.dev"
 spec:
-  group: "portolan.dev"
+  group: "internal.portolan.dev"
   scope: "Namespaced"
   names:
     kind: "VolumeDrill"
     plural: "volumedrills"
     singular: "volumedrill"
-    categories:
-    - "portolan-internal"
   versions:
   - name: "v1alpha1"
     served: true

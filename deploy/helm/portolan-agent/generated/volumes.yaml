@@ -4,7 +4,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "portolan:member-volumes", labels: {portolan.dev/aggregate-to-member: "true"}}
 rules:
-  - {apiGroups: [portolan.dev], resources: [volumegroups, volumedrills, retainedcopies], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [internal.portolan.dev], resources: [volumegroups, volumedrills], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [portolan.dev], resources: [retainedcopies], verbs: [get, list, watch, create, patch, delete]}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -14,10 +15,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "portolan:volumes"}
 rules:
-  - {apiGroups: [portolan.dev], resources: [volumegroups, volumedrills], verbs: [get, list, watch]}
+  - {apiGroups: [internal.portolan.dev], resources: [volumegroups, volumedrills], verbs: [get, list, watch]}
   - {apiGroups: [portolan.dev], resources: [retainedcopies], verbs: [list, watch, create, delete]}
-  - {apiGroups: [portolan.dev], resources: [volumedrills/status], verbs: [patch]}
-  - {apiGroups: [portolan.dev], resources: [volumegroups/status], verbs: [update]}
+  - {apiGroups: [internal.portolan.dev], resources: [volumedrills/status], verbs: [patch]}
+  - {apiGroups: [internal.portolan.dev], resources: [volumegroups/status], verbs: [update]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, update]}

@@ -33,8 +33,8 @@ and AgentChartIT checks that both give the same objects.
 {{- end }}
 {{- if .Values.volumes }}
   {{- $files = concat $files (list "volume-crds" "volumes") }}
-{{- else if .Capabilities.APIVersions.Has "portolan.dev/v1alpha1/VolumeGroup" }}
-  {{- with first ((lookup "portolan.dev/v1alpha1" "VolumeGroup" "" "").items | default list) }}
+{{- else if .Capabilities.APIVersions.Has "internal.portolan.dev/v1alpha1/VolumeGroup" }}
+  {{- with first ((lookup "internal.portolan.dev/v1alpha1" "VolumeGroup" "" "").items | default list) }}
     {{- fail (printf "volumes is false, but this cluster holds the protected volumes of %s/%s, whose pods stop without the volume agent: set volumes=true, or first move the protected applications and their copies away" .metadata.namespace .metadata.name) }}
   {{- end }}
   {{- with first ((lookup "portolan.dev/v1alpha1" "RetainedCopy" "" "").items | default list) }}

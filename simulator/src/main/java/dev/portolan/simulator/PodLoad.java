@@ -3,7 +3,7 @@ package dev.portolan.simulator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Ints;
 
-import dev.portolan.model.quantity.Quantity;
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.view.ResourceMetricsSource.Usage;
 

@@ -71,18 +71,9 @@ final class PolicyAuthorizer {
         write.oldObject().ifPresent(old -> checkSelectors(caller, write.key(), old));
         checkSelectors(caller, write.key(), write.object());
         checkAffinity(write);
-        if (keepsAuthorOfOverrides(write, warnings)) {
-            return withAuthor(write.object(), previousAuthor);
-        }
+
         if (!takesOver && previousAuthor.isPresent() && keepsAuthor(write, previousAuthor.get())) {
-            if (write.changes("spec", "overrides") && rank(caller) == 0) {
-                throw ApiErrors.forbidden(
-                        write.key(),
-                        "your overrides would act with the rights of \"%s\"; to use yours, set the annotation %s to a new value"
-                                .formatted(
-                                        previousAuthor.get().user(),
-                                        PolicyAuthor.TAKE_OVER_ANNOTATION));
-            }
+
             warnings.accept(
                     "the policy still uses only the clusters allowed to \"%s\"; to use yours, set the annotation %s to a new value"
                             .formatted(
@@ -112,6 +103,16 @@ final class PolicyAuthorizer {
     Document authorizeOverrides(ObjectWrite write, Consumer<String> warnings) {
         Optional<PolicyAuthor> previousAuthor = write.oldObject().flatMap(PolicyAuthor::of);
         if (!write.changes("spec") && !write.takesOver()) {
+            if (write.addsFinalizer()
+                    && rank(write.caller()) == 0
+                    && previousAuthor
+                            .filter(author -> !author.user().equals(write.caller().user()))
+                            .isPresent()) {
+                throw ApiErrors.forbidden(
+                        write.key(),
+                        "a finalizer keeps a deleted policy in effect, so only its author or an"
+                                + " administrator can add one");
+            }
             return withAuthor(write.object(), previousAuthor);
         }
         UserIdentity caller = write.caller();
@@ -131,7 +132,7 @@ final class PolicyAuthorizer {
     private boolean keepsAuthorOfOverrides(ObjectWrite write, Consumer<String> warnings) {
         Optional<PolicyAuthor> kept =
                 write.oldObject()
-                        .filter(old -> !old.at("spec", "overrides").isEmpty() && !write.takesOver())
+                        .filter(_ -> !write.takesOver())
                         .flatMap(PolicyAuthor::of)
                         .filter(author -> !author.user().equals(write.caller().user()))
                         .filter(author ->

@@ -62,7 +62,11 @@ public final class WriteAuthorizer {
 
     /** The namespaced types that give a tenant permissions until they are gone. */
     private static final Set<ResourceType> LENDING_TYPES =
-            Set.of(ResourceType.ROLES, ResourceType.ROLE_BINDINGS, ResourceType.PLACEMENT_POLICIES);
+            Set.of(
+                    ResourceType.ROLES,
+                    ResourceType.ROLE_BINDINGS,
+                    ResourceType.PLACEMENT_POLICIES,
+                    ResourceType.OVERRIDE_POLICIES);
 
     /**
      * Types that Portolan's controllers trust as their own state. Namespace roles never grant write

@@ -116,7 +116,7 @@ final class QuotaGrowthCheck implements AdmissionCheck {
 
     private static boolean mayBeCustom(Input input) {
         return input.kind().origin() != ServedKind.Origin.BUILT_IN
-                && !input.kind().group().equals(ResourceType.PORTOLAN_GROUP);
+                && !ResourceType.isPortolanGroup(input.kind().group());
     }
 
     private static Optional<WorkloadInterpreter> interpreter(Input input) {

@@ -171,12 +171,12 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
         }
 
         /** Returns the override rules of a member's copy. */
-        List<OverrideRule> rulesFor(PlacementPolicy policy, Document template, ClusterName name) {
+        List<OverrideRule> rulesFor(Document template, ClusterName name) {
             OverridePolicies others =
                     overrides.computeIfAbsent(
                             template.namespace(),
                             scope -> OverridePolicies.in(scope, objects::list));
-            Overrides all = others.forPlaced(policy, template);
+            Overrides all = others.rulesFor(template);
             cost +=
                     others.policies().size()
                             + all.rules().size()
@@ -348,8 +348,8 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
             if (old.isEmpty() || placement.spec().request().pods() == 0) {
                 return Optional.empty();
             }
-            List<OverrideRule> had = before.rulesFor(old.get(), template, member);
-            List<OverrideRule> has = after.rulesFor(next.get(), template, member);
+            List<OverrideRule> had = before.rulesFor(template, member);
+            List<OverrideRule> has = after.rulesFor(template, member);
             if (isSelected
                     && !had.equals(has)
                     && next.get().spec().replicas().mode() == ReplicaRule.Mode.Duplicate

@@ -8,7 +8,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 
-import dev.portolan.model.patch.JsonTreeLimits;
+import dev.portolan.interpreters.patch.JsonTreeLimits;
 
 import java.io.IOException;
 

@@ -1,16 +1,18 @@
 package dev.portolan.api.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
@@ -32,13 +34,23 @@ import java.util.stream.Stream;
  * names the members and the BackupLocation that a policy refers to in vain. Admission cannot refuse
  * such a policy, because they may be created later. The key is the policy.
  */
-record PolicyReferenceChecker(ResourceStore store, InstantSource clock)
-        implements Reconciler<ResourceKey> {
+final class PolicyReferenceChecker implements Reconciler<ResourceKey> {
     private static final List<ResourceType> POLICIES =
             List.of(
                     ResourceType.OVERRIDE_POLICIES,
                     ResourceType.CLUSTER_OVERRIDE_POLICIES,
                     ResourceType.REPLICATION_POLICIES);
+
+    private final ResourceStore store;
+    private final InstantSource clock;
+
+    /** The policies that name a member or a location. Only {@link #observe} uses it. */
+    private final SetMultimap<ResourceKey, ResourceKey> referrers = HashMultimap.create();
+
+    PolicyReferenceChecker(ResourceStore store, InstantSource clock) {
+        this.store = store;
+        this.clock = clock;
+    }
 
     @Override
     public List<ResourceType> types() {
@@ -50,14 +62,44 @@ record PolicyReferenceChecker(ResourceStore store, InstantSource clock)
 
     @Override
     public void observe(WatchEvent event, Consumer<ResourceKey> enqueue) {
-        if (POLICIES.contains(event.object().key().type())) {
-            enqueue.accept(event.object().key());
+        ResourceKey key = event.object().key();
+        if (POLICIES.contains(key.type())) {
+            Stream.concat(event.previous().stream(), Stream.of(event.object()))
+                    .flatMap(PolicyReferenceChecker::references)
+                    .forEach(named -> referrers.remove(named, key));
+            if (event.type() != WatchEvent.Type.DELETED) {
+                references(event.object()).forEach(named -> referrers.put(named, key));
+                enqueue.accept(key);
+            }
         } else if (event.type() != WatchEvent.Type.MODIFIED) {
-            POLICIES.stream()
-                    .flatMap(type -> store.listLocal(type, Namespace.NONE).stream())
-                    .map(StoredObject::key)
-                    .forEach(enqueue);
+            referrers.get(key).forEach(enqueue);
         }
+    }
+
+    private static Stream<ResourceKey> references(StoredObject policy) {
+        if (OverridePolicy.isType(policy.key().type())) {
+            return OverridePolicy.tryRead(policy.content()).stream()
+                    .flatMap(PolicyReferenceChecker::members)
+                    .map(MemberCluster::key);
+        }
+        return ObjectFields.tryRead(policy.content(), ReplicationPolicy::read).stream()
+                .map(ReplicationPolicy::spec)
+                .flatMap(spec ->
+                        Stream.concat(
+                                spec
+                                        .backup()
+                                        .map(BackupRule::location)
+                                        .map(BackupLocation::key)
+                                        .stream(),
+                                members(spec).map(MemberCluster::key)));
+    }
+
+    private static Stream<ClusterName> members(OverridePolicy policy) {
+        return policy.spec().overrides().stream().flatMap(rule -> rule.clusters().namedClusters());
+    }
+
+    private static Stream<ClusterName> members(ReplicationPolicy.Spec policy) {
+        return policy.externalStorage().stream().flatMap(storage -> storage.members().stream());
     }
 
     @Override
@@ -84,9 +126,7 @@ record PolicyReferenceChecker(ResourceStore store, InstantSource clock)
 
     /** The other rules, and the rule in its other members, still apply. */
     private Condition check(OverridePolicy policy) {
-        return checkMembers(
-                policy.spec().overrides().stream().flatMap(rule -> rule.clusters().namedClusters()),
-                /* areRequired= */ false);
+        return checkMembers(members(policy), /* areRequired= */ false);
     }
 
     private Condition check(ReplicationPolicy.Spec policy) {
@@ -98,11 +138,7 @@ record PolicyReferenceChecker(ResourceStore store, InstantSource clock)
                                 false,
                                 "UnknownLocation",
                                 "the BackupLocation " + name + " does not exist"))
-                .orElseGet(() ->
-                        checkMembers(
-                                policy.externalStorage().stream()
-                                        .flatMap(storage -> storage.members().stream()),
-                                /* areRequired= */ true));
+                .orElseGet(() -> checkMembers(members(policy), /* areRequired= */ true));
     }
 
     private Condition checkMembers(Stream<ClusterName> named, boolean areRequired) {

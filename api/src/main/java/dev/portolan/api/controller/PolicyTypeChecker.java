@@ -11,7 +11,7 @@ import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.model.cel.ValueType;
+import dev.portolan.interpreters.cel.ValueType;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;

@@ -7,7 +7,7 @@ import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.schema.VersionConversion;
 import dev.portolan.controller.ReconcileResult;
 import dev.portolan.controller.Reconciler;
-import dev.portolan.model.patch.JsonTreeLimits;
+import dev.portolan.interpreters.patch.JsonTreeLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;

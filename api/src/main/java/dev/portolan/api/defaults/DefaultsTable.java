@@ -14,8 +14,8 @@ import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.quantity.Quantity;
 
 import java.util.HashMap;
 import java.util.Map;

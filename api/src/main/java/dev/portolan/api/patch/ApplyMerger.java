@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
-import dev.portolan.model.patch.PatchException;
+import dev.portolan.interpreters.patch.PatchException;
 
 import org.jspecify.annotations.Nullable;
 

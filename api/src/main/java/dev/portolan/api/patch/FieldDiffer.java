@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
-import dev.portolan.model.patch.JsonEquality;
+import dev.portolan.interpreters.patch.JsonEquality;
 
 import org.jspecify.annotations.Nullable;
 

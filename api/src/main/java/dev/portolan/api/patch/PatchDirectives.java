@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.patch.PatchException;
+import dev.portolan.interpreters.patch.PatchException;
 
 import java.util.Map;
 

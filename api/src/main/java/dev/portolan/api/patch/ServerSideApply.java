@@ -8,7 +8,7 @@ import dev.portolan.api.patch.ApplyResult.Conflict;
 import dev.portolan.api.patch.FieldOwnership.Outcome;
 import dev.portolan.api.patch.FieldOwnership.VersionedSet;
 import dev.portolan.api.schema.SchemaValidator;
-import dev.portolan.model.patch.PatchException;
+import dev.portolan.interpreters.patch.PatchException;
 import dev.portolan.model.resource.Document;
 
 import java.time.Instant;

@@ -11,8 +11,8 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.SchemaField;
 import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
-import dev.portolan.model.patch.PatchException;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.PatchException;
+import dev.portolan.interpreters.patch.PatchResult;
 
 import java.util.ArrayList;
 import java.util.HashMap;

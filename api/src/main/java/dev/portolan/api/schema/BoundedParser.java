@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 
-import dev.portolan.model.patch.JsonTreeLimits;
+import dev.portolan.interpreters.patch.JsonTreeLimits;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.RenewingJsonFactory;
 

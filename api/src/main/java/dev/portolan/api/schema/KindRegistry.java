@@ -27,7 +27,7 @@ public final class KindRegistry implements KindLookup {
     private final Map<String, Map<String, List<ServedKind>>> byGroupAndVersion =
             new LinkedHashMap<>();
     private final Set<String> reservedGroups =
-            new HashSet<>(Set.of("", ResourceType.PORTOLAN_GROUP));
+            new HashSet<>(Set.of("", ResourceType.PORTOLAN_GROUP, ResourceType.INTERNAL_GROUP));
 
     private KindRegistry(List<ServedKind> kinds) {
         this.kinds = List.copyOf(kinds);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ValidationReport.Cause;
-import dev.portolan.model.quantity.Quantity;
+import dev.portolan.interpreters.quantity.Quantity;
 
 import java.time.DateTimeException;
 import java.time.LocalDateTime;

@@ -3,8 +3,8 @@ package dev.portolan.api.validation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.DeviceSelector;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.DeviceSelector;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.ImmutableList;
 
 import dev.portolan.api.protocol.StatusCause;
-import dev.portolan.model.quantity.Quantity;
+import dev.portolan.interpreters.quantity.Quantity;
 
 import org.jspecify.annotations.Nullable;
 

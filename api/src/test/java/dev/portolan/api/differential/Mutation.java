@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.PatchResult;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

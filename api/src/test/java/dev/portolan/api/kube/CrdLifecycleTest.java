@@ -160,7 +160,7 @@ class CrdLifecycleTest {
     @CsvSource({
         "networking.k8s.io, ingresses, Ingress, PluralConflict",
         "networking.k8s.io, tunnels, Tunnel, GroupConflict",
-        "portolan.dev, volumegroups, VolumeGroup, GroupConflict",
+        "internal.portolan.dev, volumegroups, VolumeGroup, GroupConflict",
         "portolan.dev, placements, Other, PluralConflict",
         "multicluster.x-k8s.io, exports, ServiceExport, ListKindConflict"
     })

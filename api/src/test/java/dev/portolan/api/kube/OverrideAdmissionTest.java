@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -73,34 +74,37 @@ final class OverrideAdmissionTest {
     @ParameterizedTest
     @MethodSource
     void aPolicyThatBreaksACopyIsRefused(String change, String problem) {
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
 
-        var refusal = api.expect(422, "edda", "POST", POLICIES, policy("p", change, ""));
+        var refusal = api.expect(422, "edda", "POST", OVERRIDES, policy("p", change, ""));
 
         assertThat(refusal.text("message"))
                 .contains(
                         "spec.overrides[1]",
                         "Deployment default/web",
-                        "override \"london\" fails for member lon",
+                        "override \"OverridePolicy/p/london\" fails for member lon",
                         problem);
-        api.expect(404, "edda", "GET", POLICIES + "/p", "");
+        api.expect(404, "edda", "GET", OVERRIDES + "/p", "");
     }
 
     @Test
     void aTemplateThatBreaksAnOverrideIsRefused() {
-        api.expect(201, "edda", "POST", POLICIES, policy("p", PAUSE, ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
+        api.expect(201, "edda", "POST", OVERRIDES, policy("p", PAUSE, ""));
 
         assertThat(
                         api.expect(422, "edda", "POST", DEPLOYMENTS, deployment("web", ""))
                                 .text("message"))
-                .contains("PlacementPolicy default/p", "override \"london\" fails for member lon");
+                .contains("override \"OverridePolicy/p/london\" fails for member lon");
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", "'paused':false,"));
     }
 
     @Test
     void aFormerPolicyChecksOnlyTheTemplatesThatItStillPlaces() {
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", "'paused':true,"));
-        api.expect(201, "edda", "POST", POLICIES, policy("p", PAUSE, ""));
+        api.expect(201, "edda", "POST", OVERRIDES, policy("p", PAUSE, ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
         api.expect(200, "edda", "DELETE", POLICIES + "/p", "");
         String former =
                 api.store()
@@ -129,7 +133,7 @@ final class OverrideAdmissionTest {
         String change =
                 "'images':[{'container':'c','tag':'2'}],'args':[{'container':'d','add':['x']},{'container':'typo','add':['x']}]";
 
-        var created = api.expect(201, "edda", "POST", POLICIES, policy("p", change, ""));
+        var created = api.expect(201, "edda", "POST", OVERRIDES, policy("p", change, ""));
 
         assertThat(created.buffered().headers().toString())
                 .containsOnlyOnce("names the container")
@@ -139,12 +143,12 @@ final class OverrideAdmissionTest {
     @Test
     void aTemplateIsWarnedOnlyByARuleThatSelectsNothingElse() {
         String policy = policy("all", "'images':[{'container':'typo','tag':'2'}]", "");
-        api.expect(201, "edda", "POST", POLICIES, policy);
+        api.expect(201, "edda", "POST", OVERRIDES, policy);
         api.expect(
                 201,
                 "edda",
                 "POST",
-                POLICIES,
+                OVERRIDES,
                 policy.replace("'all'", "'one'")
                         .replace("'Deployment'", "'Deployment','name':'web'"));
 
@@ -152,7 +156,7 @@ final class OverrideAdmissionTest {
 
         assertThat(created.buffered().headers().toString())
                 .containsOnlyOnce("names the container")
-                .contains("default/one");
+                .contains("OverridePolicy/one/london");
     }
 
     @Test
@@ -163,17 +167,42 @@ final class OverrideAdmissionTest {
                         "/spec/template/spec/volumes",
                         "[{'name':'d','persistentVolumeClaim':{'claimName':'d'}}]");
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
 
         assertThat(
-                        api.expect(422, "edda", "POST", POLICIES, policy("p", claim, ""))
+                        api.expect(422, "edda", "POST", OVERRIDES, policy("p", claim, ""))
                                 .text("message"))
                 .contains("spec.overrides[1]", "leave the data behind");
+        api.expect(
+                200,
+                "edda",
+                "PATCH",
+                POLICIES + "/p",
+                "{'spec':{'volumeAffinity':'StartWithoutData'}}");
+        api.expect(201, "edda", "POST", OVERRIDES, policy("p", claim, ""));
+        api.expect(422, "edda", "PATCH", POLICIES + "/p", "{'spec':{'volumeAffinity':'Required'}}");
+    }
+
+    @Test
+    void anOverrideCannotSetDividedReplicas() {
+        api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
         api.expect(
                 201,
                 "edda",
                 "POST",
-                POLICIES,
-                policy("p", claim, "'volumeAffinity':'StartWithoutData',"));
+                OVERRIDES,
+                policy("p", patch("add", "/spec/replicas", "7"), ""));
+
+        assertThat(
+                        api.expect(
+                                        422,
+                                        "edda",
+                                        "PATCH",
+                                        POLICIES + "/p",
+                                        "{'spec':{'replicas':{'mode':'Divide'}}}")
+                                .text("message"))
+                .contains("under mode Divide");
     }
 
     @Test
@@ -183,6 +212,12 @@ final class OverrideAdmissionTest {
                 "edda",
                 "POST",
                 POLICIES,
+                PLAIN.replace("apps/v1", "batch/v1").replace("Deployment", "Job"));
+        api.expect(
+                201,
+                "edda",
+                "POST",
+                OVERRIDES,
                 policy("p", "'images':[{'tag':'2'}]", "")
                         .replace("apps/v1", "batch/v1")
                         .replace("Deployment", "Job"));
@@ -203,21 +238,18 @@ final class OverrideAdmissionTest {
                 "edda",
                 "POST",
                 POLICIES,
-                policy("a", PAUSE, "'clusterAffinity':{'exclude':['lon']},"));
-        api.expect(201, "edda", "POST", POLICIES, policy("b", PAUSE, ""));
-        api.expect(
-                422,
-                "edda",
-                "PATCH",
-                POLICIES + "/b",
-                "{'spec':{'priority':1}}"
-                        .replace("}}", ",'overrides':[{'name':'all'," + PAUSE + "}]}}"));
+                PLAIN.replace("'spec':{", "'spec':{'clusterAffinity':{'exclude':['lon']},"));
+        api.expect(201, "edda", "POST", OVERRIDES, policy("o", PAUSE, ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN.replace("'p'", "'second'"));
+
+        api.expect(422, "edda", "PATCH", POLICIES + "/p", "{'spec':{'clusterAffinity':null}}");
     }
 
     @Test
     void anOverrideThatAlreadyFailsDoesNotBlockOtherChanges() {
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
-        api.expect(201, "edda", "POST", POLICIES, policy("p", PAUSE, "").replace("lon'", "ams'"));
+        api.expect(201, "edda", "POST", OVERRIDES, policy("p", PAUSE, "").replace("lon'", "ams'"));
         join("ams");
 
         var scaled =
@@ -269,32 +301,34 @@ final class OverrideAdmissionTest {
 
     @Test
     void anOverrideNeedsTheRightToPatchWhatItChanges() {
-        grant("paul", "'create'", "'placementpolicies','deployments'");
+        grant("paul", "'create'", "'overridepolicies','deployments'");
         String tag = policy("p", "'images':[{'tag':'2'}]", "");
         String roles =
                 "'resourceSelectors':[{'apiVersion':'rbac.authorization.k8s.io/v1','kind':'Role'}]";
 
-        assertThat(api.expect(403, "paul", "POST", POLICIES, tag).text("message"))
+        assertThat(api.expect(403, "paul", "POST", OVERRIDES, tag).text("message"))
                 .contains("spec.overrides changes apps/v1 Deployment");
         bind("ada", "admin");
-        assertThat(api.expect(403, "ada", "POST", POLICIES, policy("p", roles, "")).text("message"))
+        assertThat(
+                        api.expect(403, "ada", "POST", OVERRIDES, policy("p", roles, ""))
+                                .text("message"))
                 .contains("escalate");
         bind("paul", "edit");
-        api.expect(201, "paul", "POST", POLICIES, tag);
+        api.expect(201, "paul", "POST", OVERRIDES, tag);
     }
 
     @Test
     void anOverrideCannotAddAPriorityClassThatItsAuthorMayNotUse() {
         String critical =
                 patch("add", "/spec/template/spec/priorityClassName", "'system-node-critical'");
-        api.expect(201, "edda", "POST", POLICIES, policy("p", critical, ""));
+        api.expect(201, "edda", "POST", OVERRIDES, policy("p", critical, ""));
 
         assertThat(
                         api.expect(422, "edda", "POST", DEPLOYMENTS, deployment("web", ""))
                                 .text("message"))
                 .contains("PriorityClass");
-        api.expect(200, "edda", "DELETE", POLICIES + "/p", "");
-        api.expect(201, "root", "POST", POLICIES, policy("p", critical, ""));
+        api.expect(200, "edda", "DELETE", OVERRIDES + "/p", "");
+        api.expect(201, "root", "POST", OVERRIDES, policy("p", critical, ""));
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
     }
 
@@ -318,19 +352,19 @@ final class OverrideAdmissionTest {
     }
 
     @Test
-    void admissionPoliciesSeeTheCopiesInEitherOrderAndBehindAnotherPolicy() {
+    void admissionPoliciesSeeTheCopiesInEitherOrder() {
         forbidHostPid();
         String escape = policy("p", patch("add", "/spec/template/spec/hostPID", "true"), "");
-        api.expect(201, "edda", "POST", POLICIES, policy("first", "'args':[]", ""));
+        api.expect(201, "edda", "POST", POLICIES, PLAIN);
 
-        api.expect(201, "edda", "POST", POLICIES, escape);
+        api.expect(201, "edda", "POST", OVERRIDES, escape);
         assertThat(
                         api.expect(422, "edda", "POST", DEPLOYMENTS, deployment("web", ""))
                                 .text("message"))
                 .contains("no hostPID");
-        api.expect(200, "edda", "DELETE", POLICIES + "/p", "");
+        api.expect(200, "edda", "DELETE", OVERRIDES + "/p", "");
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("web", ""));
-        assertThat(api.expect(422, "edda", "POST", POLICIES, escape).text("message"))
+        assertThat(api.expect(422, "edda", "POST", OVERRIDES, escape).text("message"))
                 .contains("london", "no hostPID");
     }
 
@@ -346,9 +380,9 @@ final class OverrideAdmissionTest {
                 policy("p", "'args':[]", "")
                         .replace("'value':'a'", "'valueExpression':'cluster.name'");
 
-        assertThat(api.expect(422, "edda", "POST", POLICIES, many).text("message"))
+        assertThat(api.expect(422, "edda", "POST", OVERRIDES, many).text("message"))
                 .contains("too many");
-        api.expect(201, "root", "POST", POLICIES, many);
+        api.expect(201, "root", "POST", OVERRIDES, many);
     }
 
     @ParameterizedTest
@@ -385,15 +419,10 @@ final class OverrideAdmissionTest {
                 .isEqualTo("edda");
         api.expect(201, "edda", "POST", DEPLOYMENTS, deployment("db", ""));
         api.expect(403, "paul", "DELETE", OVERRIDES + "/o", "");
-        assertThat(
-                        api.expect(
-                                        422,
-                                        "edda",
-                                        "POST",
-                                        POLICIES,
-                                        tag.replace("london", "ClusterOverridePolicy/o/london"))
-                                .text("message"))
-                .contains("must not contain");
+        bind("eve", "edit");
+        api.expect(403, "eve", "PATCH", OVERRIDES + "/o", "{'metadata':{'finalizers':['a.io/b']}}");
+        api.expect(
+                200, "edda", "PATCH", OVERRIDES + "/o", "{'metadata':{'finalizers':['a.io/b']}}");
     }
 
     @Test
@@ -410,6 +439,26 @@ final class OverrideAdmissionTest {
                     OVERRIDES,
                     policy(name, "'args':[]", "").replace("'overrides':[", rules));
         }
+    }
+
+    @Test
+    void policiesForObjectsOfOtherNamesDoNotShareTheirLimits() {
+        String rules =
+                IntStream.range(0, 250)
+                        .mapToObj("{'name':'r%d'},"::formatted)
+                        .collect(Collectors.joining("", "'overrides':[", ""));
+        BiFunction<String, String, String> large =
+                (name, selector) ->
+                        policy(name, "'args':[]", "")
+                                .replace("'overrides':[", rules)
+                                .replace("'Deployment'", "'Deployment'" + selector);
+        for (String name : List.of("a", "b", "c")) {
+            api.expect(201, "edda", "POST", OVERRIDES, large.apply(name, ",'name':'" + name + "'"));
+        }
+        api.expect(201, "edda", "POST", OVERRIDES, large.apply("all", ""));
+
+        api.expect(422, "edda", "POST", OVERRIDES, large.apply("again", ",'name':'c'"));
+        api.expect(422, "edda", "POST", OVERRIDES, large.apply("all-again", ""));
     }
 
     @Test
@@ -447,10 +496,8 @@ final class OverrideAdmissionTest {
         assertThat(laterDenial()).isPresent();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"override", "placement"})
-    void anAdministratorsEditLendsNoRightsWithoutATakeOver(String kind) {
-        String policies = POLICIES.replace("placement", kind);
+    @Test
+    void anAdministratorsEditLendsNoRightsWithoutATakeOver() {
         api.expect(
                 201,
                 "root",
@@ -460,8 +507,8 @@ final class OverrideAdmissionTest {
                 {'metadata':{'name':'ada'},'subjects':[{'kind':'User','name':'ada'}],
                  'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'ClusterRole','name':'cluster-admin'}}
                 """);
-        api.expect(201, "edda", "POST", policies, policy("o", CRITICAL, ""));
-        String path = policies + "/o";
+        api.expect(201, "edda", "POST", OVERRIDES, policy("o", CRITICAL, ""));
+        String path = OVERRIDES + "/o";
 
         for (String user : List.of("ada", "root")) {
             var edited =
@@ -497,8 +544,7 @@ final class OverrideAdmissionTest {
                         .items()
                         .getFirst()
                         .content();
-        Overrides overrides =
-                OverridePolicies.in(web.namespace(), api.store()).after(Overrides.NONE, web);
+        Overrides overrides = OverridePolicies.in(web.namespace(), api.store()).rulesFor(web);
         api.expect(200, "edda", "DELETE", OVERRIDES + "/o", "");
         return new VerbDispatcher(
                         api.store(),

@@ -28,6 +28,7 @@ final class RbacConformanceTest {
     private static final Set<String> NON_KUBERNETES_GROUPS =
             Set.of(
                     "portolan.dev",
+                    "internal.portolan.dev",
                     "multicluster.x-k8s.io",
                     "externaldns.k8s.io",
                     "metrics.k8s.io",

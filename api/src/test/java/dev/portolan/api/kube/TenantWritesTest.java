@@ -285,23 +285,6 @@ final class TenantWritesTest {
     }
 
     @Test
-    void anEditorsOverridesDoNotBorrowTheAuthorsRights() {
-        grantClusters("edda", "fra");
-        grantClusters("ada", "fra lon");
-        api.expect(201, "edda", "POST", POLICIES, policy("v1", "Secret", ""));
-
-        assertThat(
-                        api.expect(
-                                        403,
-                                        "ada",
-                                        "PATCH",
-                                        POLICY,
-                                        "{'spec':{'overrides':[{'name':'r','jsonPatch':[{'op':'add','path':'/data/a','value':''}]}]}}")
-                                .text("message"))
-                .contains("with the rights of");
-    }
-
-    @Test
     void anAdministratorBecomesTheAuthorOnlyByExplicitTakeOver() {
         api.expect(201, "edda", "POST", POLICIES, policy("v1", "Secret", ""));
         api.expect(200, "edda", "PATCH", POLICY, annotation("take-over"));

@@ -12,8 +12,8 @@ import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.ReferenceApiServer;
 import dev.portolan.api.TestApiServer;
 import dev.portolan.api.body.RequestBodyParser;
-import dev.portolan.model.patch.JsonMergePatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.JsonMergePatch;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.model.workload.RolloutHistory;
 
 import org.junit.jupiter.api.AfterAll;

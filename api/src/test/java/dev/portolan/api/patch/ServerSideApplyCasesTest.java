@@ -9,9 +9,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.patch.FieldOwnership.Outcome;
 import dev.portolan.api.schema.CrdParser;
 import dev.portolan.api.schema.Schema;
+import dev.portolan.interpreters.patch.JsonEquality;
+import dev.portolan.interpreters.patch.PatchException;
 import dev.portolan.model.fixture.ConformanceData;
-import dev.portolan.model.patch.JsonEquality;
-import dev.portolan.model.patch.PatchException;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;

@@ -13,9 +13,9 @@ import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.SchemaField;
 import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
+import dev.portolan.interpreters.patch.JsonEquality;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.model.fixture.ConformanceData;
-import dev.portolan.model.patch.JsonEquality;
-import dev.portolan.model.patch.PatchResult;
 
 import org.junit.jupiter.api.Test;
 

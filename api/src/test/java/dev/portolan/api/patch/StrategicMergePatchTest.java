@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.PatchResult;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

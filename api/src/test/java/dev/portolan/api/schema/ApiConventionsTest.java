@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.Schema.Scalar;
+import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +18,15 @@ final class ApiConventionsTest {
     private static final List<ApiField> FIELDS = ApiField.all();
 
     @Test
-    void everyKindIsEitherTheUsersOrInternal() {
+    void onlyTheUsersKindsAreInTheCategory() {
         assertThat(ApiField.kinds())
                 .allSatisfy(kind ->
                         assertThat(kind.names().categories())
                                 .as(kind.kind())
-                                .singleElement()
-                                .isIn("portolan", "portolan-internal"));
+                                .isEqualTo(
+                                        kind.group().equals(ResourceType.INTERNAL_GROUP)
+                                                ? List.of()
+                                                : List.of("portolan")));
     }
 
     @Test

@@ -26,7 +26,7 @@ record ApiField(
         return Stream.concat(
                         KindRegistry.federation().kinds().stream(),
                         KindRegistry.member().kinds().stream())
-                .filter(kind -> kind.type().group().equals(ResourceType.PORTOLAN_GROUP));
+                .filter(kind -> ResourceType.isPortolanGroup(kind.type().group()));
     }
 
     /** Returns the fields of all specs and statuses, each before its children. */
@@ -70,7 +70,7 @@ record ApiField(
     /** Returns true for a field in the spec of a kind that users write. */
     boolean isAuthored() {
         return path.startsWith(kind.kind() + ".spec.")
-                && !kind.names().categories().contains("portolan-internal");
+                && !kind.group().equals(ResourceType.INTERNAL_GROUP);
     }
 
     boolean hasType(Schema.Scalar.Type type) {

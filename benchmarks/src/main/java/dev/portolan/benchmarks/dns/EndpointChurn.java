@@ -72,7 +72,7 @@ final class EndpointChurn {
         String gateway = isProbe ? addressOf(nowTicks()) : "127.20.0.10";
         String manifest =
                 """
-                {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                {"apiVersion": "internal.portolan.dev/v1alpha1", "kind": "MemberService",
                  "metadata": {"namespace": "bench", "name": "%s"},
                  "spec": {"service": "%s", "cluster": "m0", "headless": false,
                    "ports": [{"name": "http", "protocol": "TCP", "port": 80}],

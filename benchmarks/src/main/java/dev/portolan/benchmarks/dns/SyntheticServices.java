@@ -68,7 +68,7 @@ final class SyntheticServices {
                         store,
                         new ResourceKey(ResourceType.MEMBER_SERVICES, NAMESPACE, objectName),
                         """
-                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                        {"apiVersion": "internal.portolan.dev/v1alpha1", "kind": "MemberService",
                          "metadata": {"namespace": "bench", "name": "%1$s"},
                          "spec": {"service": "%2$s", "cluster": "m%3$d", "headless": false,
                            "ports": [{"name": "http", "protocol": "TCP", "port": 80}],

@@ -23,20 +23,33 @@ record FleetWorkload(BenchmarkDaemon daemon, String name) {
      * @param policyFields the JSON fields of the policy's spec besides its resource selector
      */
     void create(String policyFields, Consumer<ObjectNode> editDeployment) {
+        create(policyFields, "", editDeployment);
+    }
+
+    /** Also creates an OverridePolicy with these JSON fields, unless they are empty. */
+    void create(String policyFields, String overrideFields, Consumer<ObjectNode> editDeployment) {
         daemon.createNamespace(name);
-        daemon.create(
-                collection("/apis/portolan.dev/v1alpha1", "placementpolicies"),
-                """
-                {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPolicy", "metadata": {"name": "all"},
-                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}], %s}}
-                """
-                        .formatted(policyFields));
+        if (!overrideFields.isEmpty()) {
+            createPolicy("OverridePolicy", "overridepolicies", overrideFields);
+        }
+        createPolicy("PlacementPolicy", "placementpolicies", policyFields);
+
         daemon.create(
                 deployments(),
                 PropagationLatencyBenchmark.deployment(name)
                         .edit(root -> root.putObject("metadata").put("name", name))
                         .edit(editDeployment)
                         .toJson());
+    }
+
+    private void createPolicy(String kind, String plural, String fields) {
+        daemon.create(
+                collection("/apis/portolan.dev/v1alpha1", plural),
+                """
+                {"apiVersion": "portolan.dev/v1alpha1", "kind": "%s", "metadata": {"name": "all"},
+                 "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}], %s}}
+                """
+                        .formatted(kind, fields));
     }
 
     void setImageTag(String tag) {

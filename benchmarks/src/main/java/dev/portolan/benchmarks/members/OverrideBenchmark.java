@@ -20,6 +20,8 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
     private static final int TEMPLATE_BYTES = 100_000;
     private static final String PORTOLAN = "/apis/portolan.dev/v1alpha1";
 
+    private static final String EVERYWHERE = "\"clusterAffinity\": {}";
+
     /** Five rules that apply to every member. The expression makes every copy different. */
     private static final String OVERRIDES =
             """
@@ -36,8 +38,8 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
     ResultRow measureChange(int rounds) throws Exception {
         var plain = new FleetWorkload(daemon, "plain");
         var overridden = new FleetWorkload(daemon, "overridden");
-        plain.create("\"overrides\": []", _ -> {});
-        overridden.create(OVERRIDES, _ -> {});
+        plain.create(EVERYWHERE, _ -> {});
+        overridden.create(EVERYWHERE, OVERRIDES, _ -> {});
         plain.awaitRollout(members.size());
         overridden.awaitRollout(members.size());
         List<Double> without = new ArrayList<>();
@@ -103,7 +105,8 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
         List<String> names =
                 members.stream().limit(memberCount).map(member -> member.name().value()).toList();
         workload.create(
-                OVERRIDES + ", \"clusterAffinity\": {\"clusterNames\": " + Json.array(names) + "}",
+                "\"clusterAffinity\": {\"clusterNames\": " + Json.array(names) + "}",
+                OVERRIDES,
                 root ->
                         root.withObject("/spec/template/metadata/annotations")
                                 .put("padding", "x".repeat(TEMPLATE_BYTES)));

@@ -5,7 +5,7 @@ import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
-import dev.portolan.daemon.demo.VolumeAgentProgram;
+import dev.portolan.demo.VolumeAgentProgram;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.simulator.SimulatedCluster;

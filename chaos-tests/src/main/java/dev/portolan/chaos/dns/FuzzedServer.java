@@ -189,7 +189,7 @@ final class FuzzedServer implements AutoCloseable {
                         store,
                         new ResourceKey(ResourceType.MEMBER_SERVICES, SHOP, name + ".m" + member),
                         """
-                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                        {"apiVersion": "internal.portolan.dev/v1alpha1", "kind": "MemberService",
                          "metadata": {"namespace": "shop", "name": "%1$s.m%2$d"},
                          "spec": {"service": "%1$s", "cluster": "m%2$d", "headless": %3$s,
                           "ports": [{"name": "http", "protocol": "TCP", "port": 80}],

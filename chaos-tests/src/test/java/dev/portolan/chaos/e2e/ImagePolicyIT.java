@@ -156,12 +156,12 @@ class ImagePolicyIT {
         List.of("alpha", "beta")
                 .forEach(member -> ctr(member, "pull", REGISTRY + "/web@" + digest));
         String rules = TestNamespace.withFailover(TestNamespace.ALPHA_THEN_BETA, 0);
-        namespace.applyPolicy(
-                "web",
-                rules
-                        + ", overrides: [{name: where, env: [{name: MEMBER, valueExpression:"
-                        + " cluster.name}]}]",
-                "apps/v1 Deployment");
+        namespace.applyPolicy("web", rules, "apps/v1 Deployment");
+        control.apply(
+                TestNamespace.overrideManifest(
+                        "web",
+                        "{name: where, env: [{name: MEMBER, valueExpression: cluster.name}]}",
+                        "apps/v1 Deployment"));
         String manifest =
                 TestNamespace.withPods(
                                 "---\n"
@@ -173,11 +173,9 @@ class ImagePolicyIT {
         push("web:1", "1.2.6");
         assertThat(
                         control.attemptWithInput(
-                                        TestNamespace.policyManifest(
+                                        TestNamespace.overrideManifest(
                                                 "web",
-                                                rules
-                                                        + ", overrides: [{name: other, images:"
-                                                        + " [{tag: '2'}]}]",
+                                                "{name: other, images: [{tag: '2'}]}",
                                                 "apps/v1 Deployment"),
                                         "apply",
                                         "-f",

@@ -91,15 +91,18 @@ class MemberCapacityIT {
     }
 
     private static String policy(String cpu) {
-        return TestNamespace.policyManifest(
-                "web",
-                """
-                clusterAffinity: {clusterNames: [alpha, gamma]}, overrides: [{name: alpha, \
-                clusters: {clusterNames: [alpha]}, jsonPatch: [{op: replace, path: /spec/replicas, value: 2}, \
-                {op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: %s}]}]\
-                """
-                        .formatted(cpu),
-                "apps/v1 Deployment/web");
+        return TestNamespace.overrideManifest(
+                        "web",
+                        """
+                        {name: alpha, clusters: {clusterNames: [alpha]}, jsonPatch: [{op: replace, path: /spec/replicas, value: 2}, \
+                        {op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: %s}]}\
+                        """
+                                .formatted(cpu),
+                        "apps/v1 Deployment/web")
+                + TestNamespace.policyManifest(
+                        "web",
+                        "clusterAffinity: {clusterNames: [alpha, gamma]}",
+                        "apps/v1 Deployment/web");
     }
 
     private String placement(String name, String template) {

@@ -18,8 +18,7 @@ import java.util.List;
 class MistakenEditsIT {
     private static final String RULES =
             "clusterAffinity: {labelSelector: {matchLabels: {tier: gold}}}, propagation: {onDelete:"
-                    + " Keep}, overrides: [{name: more, jsonPatch: [{op: add, path:"
-                    + " /spec/template/metadata/labels/more, value: x}]}]";
+                    + " Keep}";
 
     private final LabFederation federation;
     private final TestNamespace namespace;
@@ -43,6 +42,12 @@ class MistakenEditsIT {
     void thePodsRunOnWithAWarning() {
         control.run("label", "memberclusters", "--all", "tier=gold");
         namespace.applyPolicy("all", RULES, "apps/v1 Deployment");
+        control.apply(
+                TestNamespace.overrideManifest(
+                        "all",
+                        "{name: more, jsonPatch: [{op: add, path:"
+                                + " /spec/template/metadata/labels/more, value: x}]}",
+                        "apps/v1 Deployment"));
         control.apply(
                 TestNamespace.withPods(
                         """

@@ -63,16 +63,18 @@ class OverridesIT {
         assertThat(diff(example).out()).isEqualToIgnoringNewLines("No member would change.");
 
         String changed =
-                example
-                        + """
-                            - name: verbose
-                              clusters: {clusterNames: [beta]}
-                              env: [{name: VERBOSE, value: "yes"}]
-                            - name: tier
-                              clusters: {labelSelector: {matchLabels: {area: us}}}
-                              env: [{name: TIER, valueExpression: cluster.labels.tier}]
-                          clusterAffinity: {exclude: [gamma]}
-                        """;
+                example.replace(
+                                "gdpr}}\n",
+                                """
+                                gdpr}}
+                                    - name: verbose
+                                      clusters: {clusterNames: [beta]}
+                                      env: [{name: VERBOSE, value: "yes"}]
+                                    - name: tier
+                                      clusters: {labelSelector: {matchLabels: {area: us}}}
+                                      env: [{name: TIER, valueExpression: cluster.labels.tier}]
+                                """)
+                        + "  clusterAffinity: {exclude: [gamma]}\n";
         applyAsPredicted(changed);
         aRefusedCopyNamesItsRules(changed);
         aBadOverrideChangesNothing(changed);
@@ -103,7 +105,7 @@ class OverridesIT {
     private void aRefusedCopyNamesItsRules(String manifests) {
         control.run(
                 "patch",
-                "placementpolicy/web",
+                "overridepolicy/web",
                 "--type=json",
                 "-p",
                 """
@@ -126,11 +128,11 @@ class OverridesIT {
         String generation = beta.field("deployment/web", "{.metadata.generation}");
         Path broken = write(manifests.replace("/data/currency", "/data/missing"));
         assertThat(control.attempt("apply", "-f", broken.toString()).err())
-                .contains("override \"euro\" fails for member alpha");
+                .contains("override \"OverridePolicy/settings/euro\" fails for member alpha");
 
         control.run("label", "membercluster", "beta", "area=us");
 
-        String message = "override \"tier\" fails for member beta";
+        String message = "override \"OverridePolicy/web/tier\" fails for member beta";
         eventually(() -> {
             assertThat(
                             control.field(

@@ -56,7 +56,6 @@ class StagedKindsIT {
               rollout:
                 progressDeadline: %s
                 waves: [{name: canary, clusters: {clusterNames: [alpha]}, soak: %s}, {name: others, %s}]
-              overrides: [%s]
             """;
 
     private final LabFederation federation;
@@ -80,7 +79,7 @@ class StagedKindsIT {
 
     @Test
     void aStatefulSetWhosePodNeverBecomesReadyIsRolledBack() {
-        control.apply(POLICY.formatted("20s", "0s", "", ""));
+        control.apply(POLICY.formatted("20s", "0s", ""));
         deploy("StatefulSet");
 
         control.run("set", "env", "statefulset/app", "VERSION=broken");
@@ -95,7 +94,7 @@ class StagedKindsIT {
 
     @Test
     void aStatefulSetThatBreaksWhileItSoaksIsRolledBack() {
-        control.apply(POLICY.formatted("20s", "1h", "", ""));
+        control.apply(POLICY.formatted("20s", "1h", ""));
         deploy("StatefulSet");
         control.run("set", "env", "statefulset/app", "VERSION=two");
         awaitStatus("soaks");
@@ -108,7 +107,7 @@ class StagedKindsIT {
 
     @Test
     void aCorrectedStatefulSetReplacesTheBrokenPodBeforeTheDeadline() {
-        control.apply(POLICY.formatted("1h", "0s", "", ""));
+        control.apply(POLICY.formatted("1h", "0s", ""));
         deploy("StatefulSet");
         control.run("set", "env", "statefulset/app", "VERSION=broken");
         eventually(() -> assertThat(versions()).contains("broken"));
@@ -121,7 +120,7 @@ class StagedKindsIT {
 
     @Test
     void aDaemonSetIsRolledBackAndItsNextVersionWaitsForTheWindow() {
-        control.apply(POLICY.formatted("20s", "0s", "", ""));
+        control.apply(POLICY.formatted("20s", "0s", ""));
         deploy("DaemonSet");
         control.run("set", "env", "daemonset/app", "VERSION=broken");
         awaitStatus("RolledBack");
@@ -131,7 +130,7 @@ class StagedKindsIT {
         String window =
                 "windows: [{start: '%s', duration: 1h, timeZone: UTC}]"
                         .formatted(LocalTime.ofInstant(opens, ZoneOffset.UTC));
-        control.apply(POLICY.formatted("1m", "0s", window, ""));
+        control.apply(POLICY.formatted("1m", "0s", window));
         control.run("set", "env", "daemonset/app", "VERSION=two");
         awaitStatus("waits for its window at " + opens);
         assertThat(versions()).startsWith("two").endsWith("one");
@@ -150,12 +149,14 @@ class StagedKindsIT {
     void aSecretThatOnlyAnOverrideNamesIsRolledBackInItsMember() {
         control.run("create", "secret", "generic", "beta", "--from-literal=version=good");
         control.apply(
-                POLICY.formatted(
-                        "20s",
-                        "0s",
-                        "",
-                        "{name: beta, clusters: {clusterNames: [beta]}, env: [{name: VERSION,"
-                                + " valueFrom: {secretKeyRef: {name: beta, key: version}}}]}"));
+                POLICY.formatted("20s", "0s", "")
+                        + TestNamespace.overrideManifest(
+                                "app",
+                                "{name: beta, clusters: {clusterNames: [beta]}, env: [{name:"
+                                        + " VERSION, valueFrom: {secretKeyRef: {name: beta, key:"
+                                        + " version}}}]}",
+                                "apps/v1 StatefulSet",
+                                "apps/v1 DaemonSet"));
         deploy("DaemonSet");
 
         control.run("patch", "secret/beta", "-p", "{\"stringData\": {\"version\": \"broken\"}}");

@@ -81,6 +81,12 @@ record TestNamespace(LabFederation federation, String name) {
                 .formatted(policy, selectors, rules);
     }
 
+    /** Returns an OverridePolicy with one rule. The kinds are as for {@link #policyManifest}. */
+    static String overrideManifest(String policy, String rule, String... kinds) {
+        return policyManifest(policy, "overrides: [" + rule + "]", kinds)
+                .replace("kind: PlacementPolicy", "kind: OverridePolicy");
+    }
+
     /** Creates a CronJob that runs a shell command every minute. */
     void createCronJob(String cronJob, String command) {
         control()

@@ -373,7 +373,7 @@ class VolumeMistakesIT {
                         "template",
                         HelmRelease.chart("portolan-agent"),
                         "--dry-run=server",
-                        "--api-versions=portolan.dev/v1alpha1/VolumeGroup",
+                        "--api-versions=internal.portolan.dev/v1alpha1/VolumeGroup",
                         "--namespace=portolan-system",
                         "--set=member=gamma,federation=f,controlNodes={https://c:8443},volumes=false");
 

@@ -211,7 +211,7 @@ final class ConsentRules {
                     selector.has("name")
                             ? List.of(selector.get("name").asText())
                             : Manifests.APPLICATIONS) {
-                if (fields.contains("rollout") || fields.contains("overrides")) {
+                if (fields.contains("rollout")) {
                     intent.allowRollout(application);
                 }
                 if (!fields.equals(Set.of("rollout"))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
@@ -22,13 +23,14 @@ final class MistakenEditStoriesTest {
     private static final Act WATCH = new Act.Wait(45);
     private static final ResourceKey ALPHA = MemberCluster.key(new ClusterName("alpha"));
     private static final Act OVERRIDE =
-            new Act.Edit(
-                    Manifests.policy("web"),
-                    "/spec/overrides",
-                    """
-                    [{"name": "live", "clusters": {"labelSelector": {"matchLabels": {"tier": "production"}}},
-                      "env": [{"name": "MODE", "value": "live"}]}]
-                    """);
+            new Act.Create(
+                    Document.parse(
+                            """
+                            {"apiVersion": "portolan.dev/v1alpha1", "kind": "OverridePolicy", "metadata": {"name": "web", "namespace": "apps"},
+                             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}],
+                              "overrides": [{"name": "live", "clusters": {"labelSelector": {"matchLabels": {"tier": "production"}}},
+                                "env": [{"name": "MODE", "value": "live"}]}]}}
+                            """));
 
     private VirtualFederation federation;
 

@@ -260,7 +260,6 @@ final class RandomPlacementActs {
                         List.of(),
                         failover,
                         VolumeAffinity.Required,
-                        List.of(),
                         /* evictUnmatched= */ false);
         ObjectNode root = Json.mapper().createObjectNode();
         root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", PlacementPolicy.KIND);

@@ -59,9 +59,13 @@ class ArchitectureTest {
     private static final Set<String> ADDRESS_METHODS_WITHOUT_LOOKUP =
             Set.of("ofLiteral", "getAddress");
 
-    /** The modules that each inner module may depend on. Outer modules may depend on any module. */
+    /**
+     * The modules that each inner module may depend on, besides {@code interpreters}. Outer modules
+     * may depend on any module.
+     */
     private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES =
             Map.ofEntries(
+                    Map.entry("interpreters", Set.of()),
                     Map.entry("model", Set.of()),
                     Map.entry("grpc", Set.of()),
                     Map.entry("controller", Set.of("model")),
@@ -80,7 +84,6 @@ class ArchitectureTest {
                                     "model",
                                     "grpc",
                                     "api",
-                                    "scheduler",
                                     "discovery",
                                     "members",
                                     "propagation",
@@ -123,7 +126,19 @@ class ArchitectureTest {
                                     "grpc",
                                     "api",
                                     "config",
-                                    "simulator")));
+                                    "demo")),
+                    Map.entry(
+                            "demo",
+                            Set.of(
+                                    "model",
+                                    "api",
+                                    "config",
+                                    "control",
+                                    "members",
+                                    "replication",
+                                    "simulator",
+                                    "cli",
+                                    "grpc")));
 
     private static final Set<String> OUTER_MODULES = Set.of("chaos", "benchmarks", "deploy");
 
@@ -188,7 +203,10 @@ class ArchitectureTest {
         Set<String> allowed = ALLOWED_DEPENDENCIES.getOrDefault(module, Set.of());
         String[] forbidden =
                 Stream.concat(ALLOWED_DEPENDENCIES.keySet().stream(), OUTER_MODULES.stream())
-                        .filter(other -> !other.equals(module) && !allowed.contains(other))
+                        .filter(other ->
+                                !other.equals(module)
+                                        && !allowed.contains(other)
+                                        && !other.equals("interpreters"))
                         .map(ArchitectureTest::packagesOf)
                         .toArray(String[]::new);
         noClasses()

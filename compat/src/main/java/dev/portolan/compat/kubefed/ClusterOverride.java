@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;

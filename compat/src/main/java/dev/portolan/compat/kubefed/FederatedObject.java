@@ -8,6 +8,7 @@ import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.object.ObjectSkeleton;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
@@ -24,9 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The translation of a {@code Federated*} object into a template and the policy that places it. */
+/**
+ * The translation of a {@code Federated*} object into a template, the policy that places it, and
+ * the one that overrides it.
+ */
 public final class FederatedObject {
-    /** Outranks the policies that select objects by kind or label. */
+    /** Outranks the placement policies that select objects by kind or label. */
     private static final int POLICY_PRIORITY = 1_000_000;
 
     private static final int MAX_NAME_LENGTH = 253;
@@ -67,6 +71,17 @@ public final class FederatedObject {
         return source.namespace().isNone() || source.kind().equals("FederatedNamespace")
                 ? ResourceKey.of(ResourceType.CLUSTER_PLACEMENT_POLICIES, name)
                 : new ResourceKey(ResourceType.PLACEMENT_POLICIES, source.namespace(), name);
+    }
+
+    /** Returns the key of a federated object's override policy, which has its policy's name. */
+    public static ResourceKey overridesKey(Document source) {
+        ResourceKey policy = policyKey(source);
+        return new ResourceKey(
+                policy.namespace().isNone()
+                        ? ResourceType.CLUSTER_OVERRIDE_POLICIES
+                        : ResourceType.OVERRIDE_POLICIES,
+                policy.namespace(),
+                policy.name());
     }
 
     /** Returns true if the object is placed nowhere because its namespace is not federated. */
@@ -125,7 +140,10 @@ public final class FederatedObject {
         }
         ClusterChoice clusters = clusters();
         if (!clusters.isEmpty()) {
-            objects.add(policy(template, clusters, rules.toJson()));
+            if (!rules.toJson().isEmpty()) {
+                objects.add(overridePolicy(template, rules.toJson()));
+            }
+            objects.add(policy(template, clusters));
         }
         return new Translation(objects, copies, problems);
     }
@@ -182,32 +200,44 @@ public final class FederatedObject {
         }
     }
 
-    private Document policy(ObjectNode template, ClusterChoice clusters, ArrayNode overrides) {
+    /** Returns a policy that selects only the template. */
+    private ObjectNode selecting(ObjectNode template, String kind) {
         ObjectNode policy =
                 ObjectSkeleton.of(
                         NativeManifests.PORTOLAN_VERSION,
-                        type.namespaced() ? PlacementPolicy.KIND : PlacementPolicy.CLUSTER_KIND,
+                        type.namespaced() ? kind : "Cluster" + kind,
                         type.namespaced() ? source.namespace() : Namespace.NONE,
                         policyKey(source).name());
         source.optionalText("metadata", "annotations", PolicyAuthor.TAKE_OVER_ANNOTATION)
                 .ifPresent(value ->
                         policy.withObject("/metadata/annotations")
                                 .put(PolicyAuthor.TAKE_OVER_ANNOTATION, value));
-        ObjectNode spec = policy.putObject("spec");
-        spec.putArray("resourceSelectors")
+        policy.putObject("spec")
+                .putArray("resourceSelectors")
                 .addObject()
                 .put("apiVersion", template.path("apiVersion").asText())
                 .put("kind", type.kind())
                 .put("name", source.name());
+        return policy;
+    }
+
+    /** It applies first, so that the user's own override policies win. */
+    private Document overridePolicy(ObjectNode template, ArrayNode rules) {
+        ObjectNode policy = selecting(template, OverridePolicy.KIND);
+        policy.withObject("/spec").put("priority", -POLICY_PRIORITY).set("overrides", rules);
+        return Document.wrap(policy);
+    }
+
+    private Document policy(ObjectNode template, ClusterChoice clusters) {
+        ObjectNode policy = selecting(template, PlacementPolicy.KIND);
+        ObjectNode spec = policy.withObject("/spec");
         spec.put("priority", POLICY_PRIORITY).set("clusterAffinity", clusters.toAffinity());
         spec.put("evictUnmatched", true);
         preference.ifPresentOrElse(
                 rule -> spec.set("replicas", rule.toReplicaRule()),
                 // KubeFed never takes a copy from a member because the member is down.
                 () -> spec.putObject("failover").put("whenUnreachable", "Stay"));
-        if (!overrides.isEmpty()) {
-            spec.set("overrides", overrides);
-        }
+
         if (source.text("metadata", "annotations", KubeFedNames.ORPHAN_ANNOTATION).equals("true")) {
             spec.withObject("/propagation").put("onDelete", "Keep");
         }

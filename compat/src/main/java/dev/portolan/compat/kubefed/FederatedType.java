@@ -71,7 +71,7 @@ public record FederatedType(String apiVersion, String kind, boolean namespaced, 
                         kind,
                         !config.text("spec", "targetType", "scope").equals("Cluster"),
                         !config.text("spec", "propagation").equals("Disabled"));
-        if (KubeFedNames.isGroup(group) || group.equals(ResourceType.PORTOLAN_GROUP)) {
+        if (KubeFedNames.isGroup(group) || ResourceType.isPortolanGroup(group)) {
             throw new DocumentException(
                     "spec.targetType.group", "objects of " + group + " are never propagated");
         }

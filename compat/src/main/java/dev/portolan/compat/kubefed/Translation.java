@@ -1,5 +1,6 @@
 package dev.portolan.compat.kubefed;
 
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 
@@ -9,7 +10,7 @@ import java.util.Optional;
 /**
  * The native objects that stand for one KubeFed object.
  *
- * @param objects a template and its policy, a Secret and its MemberCluster, or a
+ * @param objects a template and its policies, a Secret and its MemberCluster, or a
  *     CustomResourceDefinition. A template that is placed nowhere has no policy. Empty if a problem
  *     is fatal, and for a ReplicaSchedulingPreference, which is part of its target's policy
  * @param copies the template, and its form in each member that has overrides, for validation
@@ -53,10 +54,21 @@ public record Translation(List<Document> objects, List<Copy> copies, List<Proble
 
     /** Returns the PlacementPolicy or ClusterPlacementPolicy among the objects. */
     public Optional<Document> policy() {
+        return last(PlacementPolicy.KIND);
+    }
+
+    /** Returns the OverridePolicy or ClusterOverridePolicy of the template. */
+    public Optional<Document> overrides() {
+        return last(OverridePolicy.KIND)
+                .filter(found ->
+                        policy().filter(placing -> placing.name().equals(found.name()))
+                                .isPresent());
+    }
+
+    private Optional<Document> last(String kind) {
         return objects.stream()
                 .filter(object ->
-                        object.has("spec", "resourceSelectors")
-                                && object.kind().endsWith(PlacementPolicy.KIND))
+                        object.has("spec", "resourceSelectors") && object.kind().endsWith(kind))
                 .reduce((_, last) -> last);
     }
 }

@@ -14,8 +14,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.autoscale.Autoscaler;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.OverrideResult;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 
@@ -250,7 +251,7 @@ class KubeFedTranslatorTest {
 
         assertThat(translation.objects())
                 .extracting(Document::kind)
-                .containsExactly("ClusterPlacementPolicy");
+                .containsExactly("ClusterOverridePolicy", "ClusterPlacementPolicy");
         assertThat(translation.objects().getFirst().node().at("/spec/overrides/0/labels"))
                 .isEqualTo(yaml("{set: {a: b}}"));
     }
@@ -341,8 +342,9 @@ class KubeFedTranslatorTest {
     private static Document copyIn(String member, Translation translation) {
         Document template = translation.objects().getFirst();
         OverrideResult result =
-                Overrides.forPlaced(
-                                PlacementPolicy.read(translation.policy().orElseThrow()), template)
+                new OverridePolicies(
+                                translation.overrides().map(OverridePolicy::read).stream().toList())
+                        .rulesFor(template)
                         .apply(template, member(member));
         if (result instanceof OverrideResult.Applied(Document copy)) {
             return copy;

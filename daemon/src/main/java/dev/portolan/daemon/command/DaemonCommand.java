@@ -1,11 +1,11 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.AdminKubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.DataDirectory;
 import dev.portolan.daemon.node.IdleCollections;
 import dev.portolan.daemon.node.PortolanNode;

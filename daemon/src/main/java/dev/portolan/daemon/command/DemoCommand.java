@@ -1,8 +1,10 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.demo.DemoOptions;
-import dev.portolan.daemon.demo.DemoRunner;
+import dev.portolan.daemon.node.InProcessNodes;
+import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.DemoOptions;
+import dev.portolan.demo.DemoRunner;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +54,12 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         DemoOptions options = new DemoOptions(nodes, engine, story, manifests);
-        return DemoRunner.run(options, spec.commandLine().getOut(), InstantSource.system()) ? 0 : 1;
+        return DemoRunner.run(
+                        options,
+                        () -> new InProcessNodes(PortolanNode.LoopTiming.DEMO),
+                        spec.commandLine().getOut(),
+                        InstantSource.system())
+                ? 0
+                : 1;
     }
 }

@@ -1,11 +1,11 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.GrpcCaller;
 import dev.portolan.cli.command.ControlAccessOptions;
 import dev.portolan.cli.command.OutputOptions;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.resolver.OldGenerationLimiter;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.discovery.member.SlowStart;

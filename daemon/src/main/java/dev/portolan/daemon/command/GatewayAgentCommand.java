@@ -2,9 +2,9 @@ package dev.portolan.daemon.command;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.discovery.gateway.HaproxyConfig;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;

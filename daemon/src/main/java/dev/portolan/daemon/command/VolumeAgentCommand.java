@@ -1,7 +1,7 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.ClientException;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.ReloadLoop;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;

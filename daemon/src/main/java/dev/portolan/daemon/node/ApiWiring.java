@@ -2,6 +2,7 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.ProtocolMount;
 import dev.portolan.api.admission.dynamic.DynamicAdmission;
 import dev.portolan.api.console.ConsoleServer;

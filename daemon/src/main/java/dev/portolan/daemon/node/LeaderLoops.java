@@ -3,6 +3,7 @@ package dev.portolan.daemon.node;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Ticker;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.controller.ApiTemplateWriter;
 import dev.portolan.api.controller.ScaleSubresourceClient;

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.node;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.grpc.GrpcPluginClient;
 import dev.portolan.api.history.RolloutHistoryStore;
 import dev.portolan.api.security.CertificateAuthority;

@@ -1,6 +1,7 @@
 package dev.portolan.daemon.node;
 
 import dev.portolan.api.ApiServer;
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.console.ConsoleServer;
 import dev.portolan.api.grpc.GrpcApiServer;
 import dev.portolan.api.security.BearerTokens;

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.node;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.audit.AuditFileWriter;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditPolicy;

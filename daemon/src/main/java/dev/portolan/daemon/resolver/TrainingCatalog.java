@@ -54,7 +54,7 @@ public final class TrainingCatalog {
                     builder,
                     new ResourceKey(ResourceType.MEMBER_SERVICES, SHOP, "web." + member),
                     """
-                    {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                    {"apiVersion": "internal.portolan.dev/v1alpha1", "kind": "MemberService",
                      "metadata": {"namespace": "shop", "name": "web.%1$s"},
                      "spec": {"service": "web", "cluster": "%1$s", "headless": false,
                        "ports": [{"name": "http", "protocol": "TCP", "port": 80}],

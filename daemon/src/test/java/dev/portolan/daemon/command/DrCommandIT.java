@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.recovery.RecoveryClient;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

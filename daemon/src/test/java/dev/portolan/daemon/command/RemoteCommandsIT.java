@@ -7,7 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.daemon.command.ResponseDroppingProxy.Writes;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedCluster;

@@ -13,7 +13,7 @@ import dev.portolan.cli.client.ManifestFiles;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;

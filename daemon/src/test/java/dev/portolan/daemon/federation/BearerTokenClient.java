@@ -2,8 +2,8 @@ package dev.portolan.daemon.federation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.UserKubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.cli.client.BackupClient;
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.UserKubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberClientFactory;

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.federation;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
@@ -11,7 +12,6 @@ import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.node.AccessTokens;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.fixture.LoopbackPorts;
 

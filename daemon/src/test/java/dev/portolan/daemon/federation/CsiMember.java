@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.schema.MemberCrds;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClientFactory;
@@ -172,7 +172,7 @@ final class CsiMember implements AutoCloseable {
 
     private void reconcile() {
         try {
-            for (Document group : list("/apis/portolan.dev/v1alpha1/volumegroups")) {
+            for (Document group : list("/apis/internal.portolan.dev/v1alpha1/volumegroups")) {
                 String request = group.text("status", "lease", "request");
                 if (!request.isEmpty() && !request.equals(group.text("spec", "renewed"))) {
                     patchGroup(group.namespace().name(), "{\"renewed\": " + request + "}");
@@ -193,7 +193,9 @@ final class CsiMember implements AutoCloseable {
     }
 
     static String groupPath(String namespace) {
-        return "/apis/portolan.dev/v1alpha1/namespaces/" + namespace + "/volumegroups/db-default";
+        return "/apis/internal.portolan.dev/v1alpha1/namespaces/"
+                + namespace
+                + "/volumegroups/db-default";
     }
 
     void patchGroup(String namespace, String spec) {

@@ -105,7 +105,7 @@ class CsiSnapshotsIT {
                 ---
                 {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: %1$s}, provisioner: %1$s}
                 ---
-                apiVersion: portolan.dev/v1alpha1
+                apiVersion: internal.portolan.dev/v1alpha1
                 kind: VolumeGroup
                 metadata: {name: db-default, namespace: %1$s}
                 spec: {group: %1$s/db/default, role: Primary, claims: [data, log], epoch: 1, term: 1, intervalSeconds: 600,

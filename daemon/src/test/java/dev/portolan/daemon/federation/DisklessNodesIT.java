@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.engines.LocalEtcdCluster;
-import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Namespace;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.cli.client.ControlClient;
@@ -15,7 +16,6 @@ import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.control.store.encryption.EncryptionStatus;
 import dev.portolan.control.store.encryption.KeyFile;
 import dev.portolan.control.store.encryption.SecretKeyset;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 

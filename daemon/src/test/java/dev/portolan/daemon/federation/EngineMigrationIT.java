@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
@@ -19,7 +20,6 @@ import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.daemon.federation.ConfiguredNode.CommandResult;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.ExternalPrograms;

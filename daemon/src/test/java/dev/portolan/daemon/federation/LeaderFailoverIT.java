@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.cli.client.KubectlApply;
-import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;

@@ -2,11 +2,11 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.PortolanNode.LoopTiming;
 import dev.portolan.members.MembersOptions;

@@ -13,8 +13,8 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.util.Base64URL;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.UserKubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.grpc.placement.v1.PlaceBatchRequest;
 import dev.portolan.grpc.placement.v1.PlaceRequest;
 import dev.portolan.grpc.placement.v1.PlacementServiceGrpcClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;

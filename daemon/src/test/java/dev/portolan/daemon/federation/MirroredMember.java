@@ -113,7 +113,7 @@ final class MirroredMember implements AutoCloseable {
                 .until(() ->
                         connection
                                 .api()
-                                .get("apis/portolan.dev/v1alpha1/volumegroups")
+                                .get("apis/internal.portolan.dev/v1alpha1/volumegroups")
                                 .isSuccess());
         api = new KubernetesVolumeApi(connection, Optional.empty());
         startAgent();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -133,7 +133,7 @@ record NamespaceClient(ControlClient client, Namespace namespace) {
                 type.equals(ResourceType.NAMESPACES) || type.equals(ResourceType.MEMBER_CLUSTERS);
         return ControlClient.path(
                 type,
-                type.group().equals(ResourceType.PORTOLAN_GROUP) ? "v1alpha1" : "v1",
+                ResourceType.isPortolanGroup(type.group()) ? "v1alpha1" : "v1",
                 isClusterScoped ? Namespace.NONE : namespace,
                 name);
     }

@@ -2,7 +2,7 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.Vertx;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.Tag;
@@ -121,7 +121,7 @@ class OverridesGuideIT {
                         "+        image: docker.io/library/busybox:2",
                         "Note: PlacementPolicy news/web rolls changes out in waves");
         assertThat(diff(7, example.replace("/data/currency", "/data/missing")))
-                .contains("override \"euro\" fails for member " + european);
+                .contains("override \"OverridePolicy/settings/euro\" fails for member " + european);
     }
 
     private void showsATenantOnlyWhatItMayRead() throws Exception {
@@ -165,13 +165,15 @@ class OverridesGuideIT {
 
     private void reportsAnOverrideThatFailsLater() throws Exception {
         federation.apply(
-                example
-                        + """
+                example.replace(
+                        "gdpr}}\n",
+                        """
+                        gdpr}}
                             - name: tier
                               clusters: {labelSelector: {matchLabels: {area: us}}}
                               env: [{name: TIER, valueExpression: cluster.labels.tier}]
-                        """);
-        String message = "override \"tier\" fails for member " + other;
+                        """));
+        String message = "override \"OverridePolicy/web/tier\" fails for member " + other;
 
         federation.run("label", "membercluster", other, "area=us");
 

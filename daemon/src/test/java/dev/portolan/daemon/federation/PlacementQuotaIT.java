@@ -3,7 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;

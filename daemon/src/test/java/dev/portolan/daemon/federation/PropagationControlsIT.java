@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

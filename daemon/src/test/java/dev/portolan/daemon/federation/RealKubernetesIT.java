@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.catalog.CatalogListWatcher;

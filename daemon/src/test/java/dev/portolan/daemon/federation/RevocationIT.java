@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
@@ -18,7 +19,6 @@ import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.leader.RemoteLeader;
 import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.control.raft.peer.PeerTransport;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.fixture.LoopbackPorts;

@@ -10,7 +10,7 @@ import static dev.portolan.model.resource.ResourceType.PLACEMENT_POLICIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -35,7 +35,10 @@ class RiskyEditsIT {
             ---
             {apiVersion: portolan.dev/v1alpha1, kind: PlacementPolicy, metadata: {name: all}, spec: {
               resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}],
-              clusterAffinity: {labelSelector: {matchExpressions: [{key: retired, operator: DoesNotExist}]}},
+              clusterAffinity: {labelSelector: {matchExpressions: [{key: retired, operator: DoesNotExist}]}}}}
+            ---
+            {apiVersion: portolan.dev/v1alpha1, kind: OverridePolicy, metadata: {name: all}, spec: {
+              resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}],
               overrides: [{name: more, jsonPatch: [{op: add, path: /spec/template/metadata/labels/more, value: x}]}]}}
             ---
             """;

@@ -6,7 +6,7 @@ import static dev.portolan.daemon.federation.StagedExample.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.cli.client.ControlClient;
-import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -163,12 +163,16 @@ class StagedRolloutIT {
         List<List<String>> pods = web.pods();
 
         web.apply(
-                staged.replace("hello", "hi")
-                        .replace(GOOD_IMAGE, "busybox:2")
-                        .replace(
-                                "  rollout:",
-                                "  overrides: [{name: mirror, images: [{registry: m.example}],"
-                                        + " env: [{name: EMPTY, value: ''}]}]\n  rollout:"));
+                staged.replace("hello", "hi").replace(GOOD_IMAGE, "busybox:2")
+                        + """
+                        ---
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: OverridePolicy
+                        metadata: {name: web}
+                        spec:
+                          resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
+                          overrides: [{name: mirror, images: [{registry: m.example}], env: [{name: EMPTY, value: ''}]}]
+                        """);
 
         StagedRollout.Status status = web.awaitStatus("waits for an approval");
         assertThat(status.stableVersion()).isEqualTo(1);

@@ -3,11 +3,11 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
-import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.cluster.FederationKey;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;

@@ -3,9 +3,9 @@ package dev.portolan.daemon.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
@@ -210,8 +210,8 @@ class ControlPauseIT {
     private Document apply(VolumeGroup.Spec spec, long term) {
         Document group =
                 json(
-                        "{'apiVersion': 'portolan.dev/v1alpha1', 'kind': 'VolumeGroup', 'metadata':"
-                                + " {'namespace': 'shop', 'name': 'db-data'}}");
+                        "{'apiVersion': 'internal.portolan.dev/v1alpha1', 'kind': 'VolumeGroup',"
+                                + " 'metadata': {'namespace': 'shop', 'name': 'db-data'}}");
         return leader.port()
                 .apply(FRA, group.edit(root -> root.set("spec", Json.tree(spec))), new Term(term));
     }

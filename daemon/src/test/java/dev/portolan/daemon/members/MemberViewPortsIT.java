@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.protocol.NonResourceRoute;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.view.MemberLink;
@@ -19,7 +19,6 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -298,7 +297,6 @@ class MemberViewPortsIT {
                                 .objections(
                                         new ResourceKey(ResourceType.REPLICA_SETS, DEFAULT, "own"),
                                         template,
-                                        Overrides.NONE,
                                         new ClusterReplicas(EDGE, 1)))
                 .singleElement()
                 .asString()
@@ -330,7 +328,6 @@ class MemberViewPortsIT {
                                 .objections(
                                         new ResourceKey(ResourceType.CONFIG_MAPS, DEFAULT, "c"),
                                         objects.getLast(),
-                                        Overrides.NONE,
                                         new ClusterReplicas(EDGE, 0)))
                 .singleElement()
                 .asString()
@@ -352,7 +349,6 @@ class MemberViewPortsIT {
                                         new ResourceKey(
                                                 ResourceType.REPLICA_SETS, DEFAULT, "unreadable"),
                                         template,
-                                        Overrides.NONE,
                                         new ClusterReplicas(EDGE, 1)))
                 .singleElement()
                 .asString()

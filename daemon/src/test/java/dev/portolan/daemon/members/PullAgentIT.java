@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.security.AuthorityFiles;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.join.CertificateRevoker;
 import dev.portolan.cli.join.MemberRegistry;
-import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.connect.MemberApi;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.controller.ControllerRuntime;
-import dev.portolan.daemon.demo.MemberAgentProgram;
+import dev.portolan.demo.MemberAgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.StringValue;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;

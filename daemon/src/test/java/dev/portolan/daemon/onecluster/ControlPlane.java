@@ -2,7 +2,7 @@ package dev.portolan.daemon.onecluster;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.model.fixture.LocalKubeApiserver;
 
 import io.fabric8.kubernetes.api.model.Pod;

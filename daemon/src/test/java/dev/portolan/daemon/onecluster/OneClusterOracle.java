@@ -2,10 +2,10 @@ package dev.portolan.daemon.onecluster;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;

@@ -8,11 +8,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 
+import dev.portolan.api.ComponentLifecycle;
 import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.daemon.demo.TestFederation;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.model.fixture.PrometheusScraper;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;

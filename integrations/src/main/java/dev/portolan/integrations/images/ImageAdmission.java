@@ -67,7 +67,7 @@ public final class ImageAdmission implements AdmissionPlugin {
         // The patches of Portolan's own policies count through the copies that they make.
         if (policies.isEmpty()
                 || request.subresource().equals("status")
-                || request.kind().group().equals(ResourceType.PORTOLAN_GROUP)
+                || ResourceType.isPortolanGroup(request.kind().group())
                 || !(request.object().get() instanceof ObjectNode object)) {
             return Optional.empty();
         }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 
 import java.util.Optional;

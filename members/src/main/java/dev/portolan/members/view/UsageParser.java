@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.quantity.DurationParser;
-import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.view.ResourceMetricsSource.NodeUsage;
 import dev.portolan.model.view.ResourceMetricsSource.PodUsage;

@@ -1,6 +1,6 @@
 package dev.portolan.model.cluster;
 
-import dev.portolan.model.cel.DeviceSelector;
+import dev.portolan.interpreters.cel.DeviceSelector;
 
 import java.util.List;
 import java.util.Map;

@@ -28,9 +28,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The recorded causes for deleting the copies of one template ({@code portolan.dev/v1alpha1
- * Removal}). The state machine writes it in the same log entry as the change that is the cause. It
- * stays until every member has acted on it, or has left.
+ * The recorded causes for deleting the copies of one template ({@code
+ * internal.portolan.dev/v1alpha1 Removal}). The state machine writes it in the same log entry as
+ * the change that is the cause. It stays until every member has acted on it, or has left.
  *
  * @param template the template whose copies may go
  * @param templateCreated the time at which the template was created. Java: a member that has been
@@ -154,7 +154,7 @@ public record Removal(
 
     /** Returns the object. It has no creation time, because the state machine has no clock. */
     public Document toDocument() {
-        ObjectNode root = Json.object("portolan.dev/v1alpha1", "Removal");
+        ObjectNode root = Json.object(ResourceType.INTERNAL_API_VERSION, "Removal");
         root.putObject("metadata").put("name", key(template).name());
         return Document.wrap(root.set("spec", Json.tree(this)));
     }

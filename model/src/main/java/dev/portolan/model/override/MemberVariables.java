@@ -1,6 +1,6 @@
 package dev.portolan.model.override;
 
-import dev.portolan.model.cel.ValueType;
+import dev.portolan.interpreters.cel.ValueType;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.ImmutableCopy;

@@ -3,8 +3,8 @@ package dev.portolan.model.override;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.JsonTreeLimits;
-import dev.portolan.model.patch.PatchException;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.JsonTreeLimits;
+import dev.portolan.interpreters.patch.PatchException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.schema.OpenApi;
 import dev.portolan.model.schema.Required;

@@ -3,10 +3,10 @@ package dev.portolan.model.override;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
-import dev.portolan.model.cel.CelProgramCache;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgram;
+import dev.portolan.interpreters.cel.CelProgramCache;
 
 /**
  * A CEL expression that computes a value for one member from the variables {@code cluster} ({@link

@@ -6,10 +6,10 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 
 import dev.cel.common.ast.CelExpr;
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgram;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 

@@ -3,10 +3,10 @@ package dev.portolan.model.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgramCache;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgramCache;
 import dev.portolan.model.metrics.MetricQuery;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.LabelSelector;

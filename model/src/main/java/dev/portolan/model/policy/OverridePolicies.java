@@ -1,24 +1,24 @@
 package dev.portolan.model.policy;
 
+import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/**
- * The override policies that can select the objects of one namespace, in the order of application.
- * Immutable.
- */
+/** The override policies that can select the objects of one namespace. Immutable. */
 public record OverridePolicies(List<OverridePolicy> policies) {
     public static final OverridePolicies NONE = new OverridePolicies(List.of());
 
     public OverridePolicies {
-        policies = policies.stream().sorted(OverridePolicy.ORDER).toList();
+        policies = List.copyOf(policies);
     }
 
     /**
@@ -63,20 +63,24 @@ public record OverridePolicies(List<OverridePolicy> policies) {
         return policies.isEmpty();
     }
 
-    /** Returns the rules of an object's placement policies, followed by those of these policies. */
-    public Overrides after(Overrides ofPlacement, Document object) {
-        return isEmpty() || ofPlacement.unknown()
-                ? ofPlacement
-                : Overrides.concat(
-                        Stream.concat(
-                                        Stream.of(ofPlacement),
-                                        policies.stream()
-                                                .map(policy -> policy.overridesFor(object)))
-                                .toList());
-    }
-
-    /** Returns all rules for an object that a policy places. */
-    public Overrides forPlaced(PlacementPolicy policy, Document object) {
-        return after(Overrides.forPlaced(policy, object), object);
+    /** Returns the rules that select an object, in the order of application, with their authors. */
+    public Overrides rulesFor(Document object) {
+        List<OverrideRule> rules = new ArrayList<>();
+        Map<String, PolicyAuthor> authors = new HashMap<>();
+        for (OverridePolicy policy :
+                policies.stream()
+                        .filter(found -> found.selects(object))
+                        .sorted(OverridePolicy.ORDER)
+                        .toList()) {
+            for (OverrideRule rule : policy.spec().overrides()) {
+                if (rule.selects(object)) {
+                    rules.add(rule);
+                    policy.author()
+                            .filter(author -> !author.inAdministratorsGroup())
+                            .ifPresent(author -> authors.put(rule.name(), author));
+                }
+            }
+        }
+        return rules.isEmpty() ? Overrides.NONE : new Overrides(rules, authors);
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -14,19 +15,28 @@ import dev.portolan.model.schema.OpenApi;
 import dev.portolan.model.schema.Required;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Override rules that apply whichever policy places an object: an {@code OverridePolicy} or a
- * {@code ClusterOverridePolicy}.
+ * Rules that change the copies of objects, whichever policy places an object: an {@code
+ * OverridePolicy} or a {@code ClusterOverridePolicy}.
  *
  * @param namespace {@link Namespace#NONE} for a ClusterOverridePolicy
  * @param spec the spec, in which each rule is named {@code KIND/POLICY/RULE}
+ * @param bytes the size of the spec as JSON
+ * @param selectedNames the names of all objects that it can select; empty if it can select any name
  */
 public record OverridePolicy(
-        Namespace namespace, String name, Spec spec, Optional<PolicyAuthor> author) {
+        Namespace namespace,
+        String name,
+        Spec spec,
+        Optional<PolicyAuthor> author,
+        int bytes,
+        Set<String> selectedNames) {
     public static final String KIND = "OverridePolicy";
     public static final String CLUSTER_KIND = "ClusterOverridePolicy";
 
@@ -49,8 +59,7 @@ public record OverridePolicy(
      * @param priority the order among override policies. The highest priority applies last, and so
      *     wins. On a tie, cluster-wide policies come after namespaced ones, and then the order is
      *     by name
-     * @param overrides the rules, which apply in list order, after those of the placement policy.
-     *     Java: their own selectors narrow those of the policy
+     * @param overrides the rules, which apply in list order, so a later rule wins
      */
     public record Spec(
             @Required List<ResourceSelector> resourceSelectors,
@@ -69,6 +78,10 @@ public record OverridePolicy(
         }
     }
 
+    public OverridePolicy {
+        selectedNames = ImmutableCopy.of(selectedNames);
+    }
+
     public static boolean isType(ResourceType type) {
         return type.equals(ResourceType.OVERRIDE_POLICIES)
                 || type.equals(ResourceType.CLUSTER_OVERRIDE_POLICIES);
@@ -77,27 +90,32 @@ public record OverridePolicy(
     /**
      * Decodes and validates a policy.
      *
-     * @throws dev.portolan.model.resource.DocumentException if a field is invalid or exceeds a
-     *     limit
+     * @throws DocumentException if a field is invalid or exceeds a limit
      */
     public static OverridePolicy read(Document document) {
         PolicyLimits.checkSize(document);
         Spec spec = document.read(Spec.class, "spec");
-        OverrideRule.checkTogether(spec.overrides(), ReplicaRule.Mode.Duplicate);
+        Set<String> names = new HashSet<>();
+        for (OverrideRule rule : spec.overrides()) {
+            if (!names.add(rule.name())) {
+                throw new DocumentException(
+                        "spec.overrides[" + names.size() + "].name",
+                        "another override is already named " + rule.name());
+            }
+        }
         PolicyLimits.checkCost(PolicyLimits.selectorCost(spec.overrides()));
         String prefix =
                 (document.namespace().isNone() ? CLUSTER_KIND : KIND) + "/" + document.name() + "/";
         List<OverrideRule> rules =
                 spec.overrides().stream().map(rule -> rule.withName(prefix + rule.name())).toList();
+        List<ResourceSelector> selectors = ResourceSelector.readAll(document);
         return new OverridePolicy(
                 document.namespace(),
                 document.name(),
-                new Spec(
-                        ResourceSelector.readAll(document),
-                        spec.excludeNamespaces(),
-                        spec.priority(),
-                        rules),
-                PolicyAuthor.of(document));
+                new Spec(selectors, spec.excludeNamespaces(), spec.priority(), rules),
+                PolicyAuthor.of(document),
+                document.at("spec").toString().length(),
+                namesIn(selectors));
     }
 
     /** Returns empty for an invalid policy. A repeated call costs one lookup. */
@@ -106,18 +124,25 @@ public record OverridePolicy(
                 .computeIfAbsent(stored, _ -> ObjectFields.tryRead(stored, OverridePolicy::read));
     }
 
+    /** Returns false if no object of this name is selected. It costs one lookup. */
+    public boolean maySelect(String objectName) {
+        return selectedNames.isEmpty() || selectedNames.contains(objectName);
+    }
+
     public boolean selects(Document object) {
         Namespace in = object.namespace();
-        return (namespace.isNone() || namespace.equals(in))
+        return maySelect(object.name())
+                && (namespace.isNone() || namespace.equals(in))
                 && !spec.excludeNamespaces().contains(in.name())
                 && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
     }
 
-    /** Returns the rules that select an object. */
-    public Overrides overridesFor(Document object) {
-        return selects(object)
-                ? Overrides.forSelected(spec.overrides(), object).writtenBy(author)
-                : Overrides.NONE;
+    private static Set<String> namesIn(List<ResourceSelector> selectors) {
+        return selectors.stream().allMatch(selector -> selector.name().isPresent())
+                ? selectors.stream()
+                        .flatMap(selector -> selector.name().stream())
+                        .collect(Collectors.toSet())
+                : Set.of();
     }
 
     /** Returns the kind and name, such as {@code OverridePolicy shop/mirror}. */

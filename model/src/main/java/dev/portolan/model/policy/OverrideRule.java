@@ -9,28 +9,24 @@ import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.override.PatchOperation;
 import dev.portolan.model.override.ValueExpression;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.LabelSyntax;
 import dev.portolan.model.schema.OpenApi;
 import dev.portolan.model.schema.Required;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One entry of a policy's {@code overrides}: changes to the copies of some objects in some members.
- * They apply in this order: images, env, args, labels, annotations, embedded, jsonPatch.
+ * One rule of an override policy: changes to the copies of some objects in some members. They apply
+ * in this order: images, env, args, labels, annotations, embedded, jsonPatch.
  *
  * @param name the rule's name, unique in the policy. Conditions and errors refer to it
  * @param clusters the members whose copies change. Defaults to all
- * @param resourceSelectors the objects to change, among those that the policy selects and, in a
- *     placement policy, their dependencies, such as ConfigMaps. Defaults to the objects that the
- *     policy selects
+ * @param resourceSelectors the objects to change, among those that the policy selects. Defaults to
+ *     all of them
  * @param images changes to the parts of container images. An empty string removes the registry, tag
  *     or digest
  * @param env changes to environment variables. Each entry has one of value, valueExpression,
@@ -56,7 +52,6 @@ public record OverrideRule(
         List<EmbeddedOverride> embedded,
         List<PatchOperation> jsonPatch)
         implements OverrideRuleBuilder.With {
-    private static final String REPLICAS = "/spec/replicas";
 
     public OverrideRule {
         if (name.isEmpty()) {
@@ -88,34 +83,10 @@ public record OverrideRule(
         }
     }
 
-    /** Rejects repeated and reserved names, and replica counts that contradict a division. */
-    static void checkTogether(List<OverrideRule> rules, ReplicaRule.Mode mode) {
-        Set<String> names = new HashSet<>();
-        for (int i = 0; i < rules.size(); i++) {
-            OverrideRule rule = rules.get(i);
-            String field = "spec.overrides[" + i + "]";
-            if (!names.add(rule.name)) {
-                throw new DocumentException(
-                        field + ".name", "another override is already named " + rule.name);
-            }
-            // Authors are recorded by rule name, so such a rule could borrow another author's
-            // rights.
-            if (rule.name.contains(OverridePolicy.KIND + "/")) {
-                throw new DocumentException(
-                        field + ".name", "must not contain " + OverridePolicy.KIND + "/");
-            }
-            if (mode == ReplicaRule.Mode.Divide && rule.writtenPaths().anyMatch(REPLICAS::equals)) {
-                throw new DocumentException(
-                        field + ".jsonPatch",
-                        "cannot change /spec/replicas under mode Divide; use replicas.weights or"
-                                + " replicas.limits, or mode Duplicate");
-            }
-        }
-    }
-
-    /** Returns true if one of the rule's own selectors matches the object. */
-    boolean names(Document object) {
-        return resourceSelectors.stream().anyMatch(selector -> selector.matches(object));
+    /** Returns true if the rule applies to an object that its policy selects. */
+    boolean selects(Document object) {
+        return resourceSelectors.isEmpty()
+                || resourceSelectors.stream().anyMatch(selector -> selector.matches(object));
     }
 
     /** Returns the names of the containers that its images, env and args select. */

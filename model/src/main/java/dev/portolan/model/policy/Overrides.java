@@ -1,8 +1,6 @@
 package dev.portolan.model.policy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 
@@ -16,10 +14,8 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -31,29 +27,22 @@ import java.util.stream.Stream;
  * value that can be stored as JSON. Pure and thread-safe.
  *
  * {@snippet :
- * OverrideResult result = Overrides.forPlaced(policy, template).apply(template, member);
+ * OverrideResult result = policies.rulesFor(template).apply(template, member);
  * }
  *
- * @param unknown true while the policy that placed the object is gone or no longer selects it
  * @param authors the users with whose permissions the rules act, by rule name; without
  *     administrators
  */
 public record Overrides(
         List<OverrideRule> rules,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unknown,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, PolicyAuthor> authors) {
     public static final Overrides NONE = new Overrides(List.of());
-    public static final Overrides UNKNOWN = new Overrides(List.of(), true, Map.of());
 
     /** The problem of a copy with a claim, if its template has none that would pin it. */
     public static final String UNPINNED_CLAIM =
             "it mounts a PersistentVolumeClaim although the template mounts none, so a move would"
                 + " leave the data behind; mount a claim in the template, or set volumeAffinity:"
                 + " StartWithoutData";
-
-    /** The results of {@link #readPolicy}, by the identity of the stored document. */
-    private static final Cache<Document, Optional<PlacementPolicy>> POLICIES =
-            CacheBuilder.newBuilder().weakKeys().build();
 
     /** The paths in a built-in kind that have no effect on scheduling or on dependencies. */
     private static final Pattern UNSCHEDULED_PATH =
@@ -75,7 +64,7 @@ public record Overrides(
     }
 
     public Overrides(List<OverrideRule> rules) {
-        this(rules, false, Map.of());
+        this(rules, Map.of());
     }
 
     /**
@@ -102,81 +91,21 @@ public record Overrides(
         }
     }
 
-    /**
-     * Decodes a stored policy if it has overrides. A repeated call costs one lookup.
-     *
-     * @throws dev.portolan.model.resource.DocumentException if the policy is invalid
-     */
-    public static Optional<PlacementPolicy> readPolicy(Document stored) {
-        return POLICIES.asMap()
-                .computeIfAbsent(
-                        stored,
-                        policy ->
-                                policy.at("spec", "overrides").isEmpty()
-                                        ? Optional.empty()
-                                        : Optional.of(PlacementPolicy.read(policy)));
-    }
-
-    /** Returns the rules for an object that the policy places. */
-    public static Overrides forPlaced(PlacementPolicy policy, Document object) {
-        return forSelected(policy.spec().overrides(), object);
-    }
-
-    static Overrides forSelected(List<OverrideRule> rules, Document object) {
-        return of(
-                rules.stream()
-                        .filter(rule -> rule.resourceSelectors().isEmpty() || rule.names(object)));
-    }
-
-    /** Returns the rules for a dependency, such as a ConfigMap, of an object that it places. */
-    public static Overrides forDependency(PlacementPolicy policy, Document dependency) {
-        return of(policy.spec().overrides().stream().filter(rule -> rule.names(dependency)));
-    }
-
-    private static Overrides of(Stream<OverrideRule> rules) {
-        List<OverrideRule> list = rules.toList();
-        return list.isEmpty() ? NONE : new Overrides(list);
-    }
-
-    /**
-     * Returns the rules of several policies, one after the other. Authors are recorded by name, so
-     * a rule whose name has another author already gets its position as a suffix.
-     */
-    public static Overrides concat(List<Overrides> parts) {
-        Map<String, PolicyAuthor> authors = new HashMap<>();
-        Set<String> names = new HashSet<>();
-        List<OverrideRule> rules = new ArrayList<>();
-        for (Overrides part : parts) {
-            for (OverrideRule rule : part.rules) {
-                PolicyAuthor author = part.authors.get(rule.name());
-                String name = rule.name();
-                while (!names.add(name) && !Objects.equals(author, authors.get(name))) {
-                    name += "#" + (rules.size() + 1);
-                }
-                rules.add(name.equals(rule.name()) ? rule : rule.withName(name));
-                if (author != null) {
-                    authors.put(name, author);
-                }
-            }
-        }
-        return new Overrides(rules, false, authors);
-    }
-
     /** Returns the same rules with one author. */
     public Overrides writtenBy(Optional<PolicyAuthor> author) {
         Map<String, PolicyAuthor> byRule = new HashMap<>();
         author.filter(user -> !user.inAdministratorsGroup())
                 .ifPresent(user -> rules.forEach(rule -> byRule.put(rule.name(), user)));
-        return new Overrides(rules, unknown, byRule);
+        return new Overrides(rules, byRule);
     }
 
     /** Returns some of the rules, with their authors. */
     public Overrides only(List<OverrideRule> some) {
         Set<String> names = some.stream().map(OverrideRule::name).collect(Collectors.toSet());
-        return new Overrides(some, unknown, Maps.filterKeys(authors, names::contains));
+        return new Overrides(some, Maps.filterKeys(authors, names::contains));
     }
 
-    /** Returns the positions of a variant's rules. Unlike names, they are unique over policies. */
+    /** Returns the positions of a variant's rules. */
     public List<Integer> positionsOf(Variant variant) {
         List<Integer> positions = new ArrayList<>();
         for (int i = 0; i < rules.size() && positions.size() < variant.rules().size(); i++) {

@@ -65,8 +65,6 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
      * @param volumeAffinity Required keeps replicas in the cluster that holds their persistent
      *     volumes, even if it is lost or drained. StartWithoutData lets them start elsewhere
      *     without their data
-     * @param overrides changes to the copies in some members. The rules apply in list order, so a
-     *     later rule wins
      * @param evictUnmatched if true, copies leave a cluster that clusterAffinity no longer allows
      *     even if they fit nowhere else. Replicas that their volumes pin still stay
      */
@@ -86,7 +84,6 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             @OpenApi(keys = "name") List<PluginRule> plugins,
             FailoverRule failover,
             @Defaulted VolumeAffinity volumeAffinity,
-            List<OverrideRule> overrides,
             boolean evictUnmatched)
             implements PlacementPolicySpecBuilder.With {
 
@@ -109,7 +106,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             plugins = List.copyOf(plugins);
             failover = failover == null ? FailoverRule.DEFAULT : failover;
             volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
-            overrides = List.copyOf(overrides);
+
             if (replicas.division() == ReplicaRule.Division.KubeFed && !spread.isEmpty()) {
                 throw new IllegalArgumentException(
                         "division KubeFed cannot be combined with spread: use division Weighted");
@@ -155,8 +152,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                                     Stream.of(clusterAffinity),
                                     clusterGroups.stream().map(ClusterGroup::clusterAffinity),
                                     replicas.weights().stream().map(ReplicaRule.Weight::clusters),
-                                    replicas.limits().stream().map(ReplicaRule.Limit::clusters),
-                                    overrides.stream().map(OverrideRule::clusters))
+                                    replicas.limits().stream().map(ReplicaRule.Limit::clusters))
                             .flatMap(affinities -> affinities)
                             .flatMap(ClusterAffinity::namedClusters);
             return Stream.concat(
@@ -194,7 +190,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                         document.read(Spec.class, "spec")
                                 .withResourceSelectors(ResourceSelector.readAll(document)));
         policy.checkAntiAffinityNamespaces();
-        OverrideRule.checkTogether(policy.spec().overrides(), policy.spec().replicas().mode());
+
         var _ = PropagationRule.read(document);
         var _ = RolloutRule.read(document);
 

@@ -8,15 +8,14 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.SizeLimit;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Size and CEL cost limits that bound the scheduling work which one placement policy or quota can
- * cause.
- */
+/** Size and CEL cost limits that bound the scheduling work which one policy or quota can cause. */
 public final class PolicyLimits {
     private static final int MAX_SPEC_BYTES = 32 * 1024;
     private static final int MAX_CEL_CHARACTERS = 4_000;
@@ -59,8 +58,7 @@ public final class PolicyLimits {
         return cost(Stream.of(spec.clusterAffinity()))
                 + cost(spec.clusterGroups().stream().map(ClusterGroup::clusterAffinity))
                 + cost(spec.replicas().weights().stream().map(ReplicaRule.Weight::clusters))
-                + cost(spec.replicas().limits().stream().map(ReplicaRule.Limit::clusters))
-                + selectorCost(spec.overrides());
+                + cost(spec.replicas().limits().stream().map(ReplicaRule.Limit::clusters));
     }
 
     /** Returns the estimated cost of the rules' cluster selectors for one cluster. */
@@ -69,29 +67,44 @@ public final class PolicyLimits {
     }
 
     /**
-     * Checks the override policies of one namespace, or the cluster-wide ones. All of them may
-     * select the same object, so they share their limits.
+     * Checks the override policies of one namespace, or the cluster-wide ones. Those that can
+     * select the same object share their limits.
      *
      * @throws DocumentException if they exceed a limit together
      */
     public static void checkOverridePolicies(List<Document> policies) {
-        String scope = " together with the other override policies of its scope";
-        List<OverrideRule> rules =
-                policies.stream()
-                        .flatMap(policy -> OverridePolicy.tryRead(policy).stream())
-                        .flatMap(policy -> policy.spec().overrides().stream())
-                        .toList();
-        SizeLimit.require("spec.overrides", rules.size(), MAX_RULES_PER_SCOPE, "rules" + scope);
-        SizeLimit.require(
-                "spec",
-                policies.stream().mapToLong(policy -> policy.at("spec").toString().length()).sum(),
-                MAX_OVERRIDE_POLICY_BYTES_PER_SCOPE,
-                "bytes" + scope);
-        SizeLimit.require(
-                "spec.overrides",
-                selectorCost(rules),
-                ClusterExpression.MAX_COST,
-                "units of estimated cost in celExpressions" + scope);
+        Load general = new Load(0, 0, 0);
+        Map<String, Load> byName = new HashMap<>();
+        for (Document stored : policies) {
+            OverridePolicy policy = OverridePolicy.tryRead(stored).orElse(null);
+            if (policy != null) {
+                List<OverrideRule> rules = policy.spec().overrides();
+                var load = new Load(rules.size(), policy.bytes(), selectorCost(rules));
+                Set<String> names = policy.selectedNames();
+                names.forEach(name -> byName.merge(name, load, Load::plus));
+                general = names.isEmpty() ? general.plus(load) : general;
+            }
+        }
+        general.check();
+        byName.values().stream().map(general::plus).forEach(Load::check);
+    }
+
+    /** What some override policies cost for one object. */
+    private record Load(long rules, long bytes, long cost) {
+        Load plus(Load other) {
+            return new Load(rules + other.rules, bytes + other.bytes, cost + other.cost);
+        }
+
+        void check() {
+            String scope = " together with the other override policies of its scope";
+            SizeLimit.require("spec.overrides", rules, MAX_RULES_PER_SCOPE, "rules" + scope);
+            SizeLimit.require("spec", bytes, MAX_OVERRIDE_POLICY_BYTES_PER_SCOPE, "bytes" + scope);
+            SizeLimit.require(
+                    "spec.overrides",
+                    cost,
+                    ClusterExpression.MAX_COST,
+                    "units of estimated cost in celExpressions" + scope);
+        }
     }
 
     /**

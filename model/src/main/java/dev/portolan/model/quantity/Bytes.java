@@ -3,6 +3,7 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.schema.OpenApi;
 
 /** An amount of memory or storage in bytes. A difference may be negative. */

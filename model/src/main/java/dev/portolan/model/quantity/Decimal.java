@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.schema.OpenApi;
 
 import java.math.BigDecimal;

@@ -3,6 +3,8 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
+import dev.portolan.interpreters.quantity.Quantity;
+
 /** An amount of CPU in thousandths of a core. A difference may be negative. */
 public record Millicores(long value) implements Comparable<Millicores> {
     public static final Millicores ZERO = new Millicores(0);

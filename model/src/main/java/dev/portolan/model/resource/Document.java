@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.patch.JsonEquality;
+import dev.portolan.interpreters.patch.JsonEquality;
 
 import org.jspecify.annotations.Nullable;
 

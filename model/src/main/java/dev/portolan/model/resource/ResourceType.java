@@ -11,6 +11,11 @@ import java.util.List;
  */
 public record ResourceType(String group, String plural) implements Comparable<ResourceType> {
     public static final String PORTOLAN_GROUP = "portolan.dev";
+
+    /** The group of the records that Portolan's parts keep for each other. No user writes them. */
+    public static final String INTERNAL_GROUP = "internal." + PORTOLAN_GROUP;
+
+    public static final String INTERNAL_API_VERSION = INTERNAL_GROUP + "/v1alpha1";
     public static final String ADMISSION_GROUP = "admissionregistration.k8s.io";
     public static final String MCS_GROUP = "multicluster.x-k8s.io";
 
@@ -104,7 +109,7 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType RESOURCE_INTERPRETERS =
             new ResourceType(PORTOLAN_GROUP, "resourceinterpreters");
     public static final ResourceType PLACEMENTS = new ResourceType(PORTOLAN_GROUP, "placements");
-    public static final ResourceType REMOVALS = new ResourceType(PORTOLAN_GROUP, "removals");
+    public static final ResourceType REMOVALS = new ResourceType(INTERNAL_GROUP, "removals");
     public static final ResourceType STAGED_ROLLOUTS =
             new ResourceType(PORTOLAN_GROUP, "stagedrollouts");
     public static final ResourceType ALERT_POLICIES =
@@ -117,13 +122,13 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType(PORTOLAN_GROUP, "zonedelegations");
     public static final ResourceType GLOBAL_NAMES = new ResourceType(PORTOLAN_GROUP, "globalnames");
     public static final ResourceType MEMBER_SERVICES =
-            new ResourceType(PORTOLAN_GROUP, "memberservices");
+            new ResourceType(INTERNAL_GROUP, "memberservices");
     public static final ResourceType REPLICATION_POLICIES =
             new ResourceType(PORTOLAN_GROUP, "replicationpolicies");
     public static final ResourceType PROTECTED_APPLICATIONS =
             new ResourceType(PORTOLAN_GROUP, "protectedapplications");
     public static final ResourceType VOLUME_DRILLS =
-            new ResourceType(PORTOLAN_GROUP, "volumedrills");
+            new ResourceType(INTERNAL_GROUP, "volumedrills");
     public static final ResourceType BACKUP_LOCATIONS =
             new ResourceType(PORTOLAN_GROUP, "backuplocations");
     public static final ResourceType VOLUME_BACKUPS =
@@ -141,7 +146,7 @@ public record ResourceType(String group, String plural) implements Comparable<Re
      * of volumes.
      */
     public static final ResourceType VOLUME_GROUPS =
-            new ResourceType(PORTOLAN_GROUP, "volumegroups");
+            new ResourceType(INTERNAL_GROUP, "volumegroups");
 
     public static final ResourceType CLUSTER_PROFILES =
             new ResourceType(MCS_GROUP, "clusterprofiles");
@@ -212,5 +217,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     @Override
     public String toString() {
         return group.isEmpty() ? plural : plural + "." + group;
+    }
+
+    /** Returns true for the groups of Portolan's own kinds. */
+    public static boolean isPortolanGroup(String group) {
+        return group.equals(PORTOLAN_GROUP) || group.equals(INTERNAL_GROUP);
     }
 }

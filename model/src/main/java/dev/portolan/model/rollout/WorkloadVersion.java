@@ -14,13 +14,12 @@ import java.util.stream.Stream;
 
 /**
  * One version of a staged workload: its template, the ConfigMaps and Secrets that its pods name,
- * and its policy's overrides. Each is kept in a {@link RolloutSnapshot}.
+ * and their overrides. Each is kept in a {@link RolloutSnapshot}.
  *
  * @param number the number of the version
  * @param template the snapshot of the workload
  * @param configuration the ConfigMaps and Secrets that the pods name
- * @param overrides the snapshot of the policy's overrides. Java: a digest; empty if there are no
- *     rules
+ * @param overrides the snapshot of the override rules. Java: a digest; empty if there are no rules
  * @param configurationVersion the last version whose configuration needed new pods. Java: 0 if none
  *     did
  * @param dependencies the other objects that the version needs, which are not staged

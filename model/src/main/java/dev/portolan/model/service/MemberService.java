@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The observed state of one Service in one member cluster ({@code portolan.dev/v1alpha1
+ * The observed state of one Service in one member cluster ({@code internal.portolan.dev/v1alpha1
  * MemberService}, named {@code service.cluster}). The loop that watches the member writes it, and
  * service discovery reads it.
  */

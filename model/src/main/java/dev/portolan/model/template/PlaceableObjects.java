@@ -21,6 +21,7 @@ public final class PlaceableObjects {
     private static final Set<String> EXCLUDED_GROUPS =
             Set.of(
                     ResourceType.PORTOLAN_GROUP,
+                    ResourceType.INTERNAL_GROUP,
                     ResourceType.MCS_GROUP,
                     "coordination.k8s.io",
                     "events.k8s.io",

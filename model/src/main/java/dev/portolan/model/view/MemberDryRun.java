@@ -2,7 +2,6 @@ package dev.portolan.model.view;
 
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 
@@ -14,11 +13,9 @@ public interface MemberDryRun {
     /**
      * Returns the member's refusal and warnings; empty if it would accept the copy. Blocks.
      *
-     * @param overrides the rules of the placement policy
      * @param share the member, and the replicas that it would get
      * @throws MemberException if the member is unreachable
      */
-    List<String> objections(
-            ResourceKey key, Document template, Overrides overrides, ClusterReplicas share)
+    List<String> objections(ResourceKey key, Document template, ClusterReplicas share)
             throws InterruptedException;
 }

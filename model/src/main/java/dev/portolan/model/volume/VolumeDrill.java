@@ -16,15 +16,15 @@ import java.util.UUID;
 
 /**
  * A request to a member's volume agents to restore an application's newest snapshots into new
- * claims ({@code portolan.dev/v1alpha1 VolumeDrill}). The object lives in the member, and owns
- * everything else that the drill creates there. The control cluster writes the spec; the host of
- * each volume group writes that group's part of the status.
+ * claims ({@code internal.portolan.dev/v1alpha1 VolumeDrill}). The object lives in the member, and
+ * owns everything else that the drill creates there. The control cluster writes the spec; the host
+ * of each volume group writes that group's part of the status.
  */
 public record VolumeDrill(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeDrill";
 
     /** The kind as {@code MemberCluster.status.apis} lists it. */
-    public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
+    public static final String API = ResourceType.INTERNAL_API_VERSION + "/" + KIND;
 
     /** The label of a drill's objects. Its value is the name of the VolumeDrill. */
     public static final String LABEL = "portolan.dev/drill";

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 
 /**
  * One member cluster's role in replicating a consistency group of volumes ({@code
- * portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster writes
- * the spec; the member's agent acts on it and writes the status.
+ * internal.portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster
+ * writes the spec; the member's agent acts on it and writes the status.
  *
  * <p>One member, the primary, writes the volumes and sends numbered snapshots (generations) to the
  * others. The epoch is a fencing token that increases with each grant of the primary role.
@@ -34,7 +34,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
     public static final String KIND = "VolumeGroup";
 
     /** The kind as {@code MemberCluster.status.apis} lists it. */
-    public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
+    public static final String API = ResourceType.INTERNAL_API_VERSION + "/" + KIND;
 
     /** The annotation of a volume's Lease that holds its {@link GroupName}. */
     public static final String LEASE_GROUP_ANNOTATION = "portolan.dev/group";

@@ -2,10 +2,10 @@ package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgramCache;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgramCache;
 import dev.portolan.model.resource.DocumentException;
 
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.portolan.model.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
-import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.SizeLimit;

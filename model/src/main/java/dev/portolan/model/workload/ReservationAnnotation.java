@@ -27,7 +27,7 @@ public final class ReservationAnnotation {
     public static boolean appliesTo(ResourceKey key) {
         return !key.namespace().isNone()
                 && !key.namespace().equals(Namespace.SYSTEM)
-                && !key.type().group().equals(ResourceType.PORTOLAN_GROUP)
+                && !ResourceType.isPortolanGroup(key.type().group())
                 && !key.type().group().endsWith(".kubefed.io");
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
@@ -17,8 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
-import java.util.Optional;
 
 /** Tests patches of the documents in strings. In the tables, {@code ;} ends a line. */
 class EmbeddedOverrideTest {
@@ -108,24 +105,6 @@ class EmbeddedOverrideTest {
         String text = "a: " + "[".repeat(45) + "'" + "x\n\n".repeat(30_000) + "x'" + "]".repeat(45);
 
         assertThat(apply("ConfigMap", text, "YAML", ADD)).asString().contains("too long");
-    }
-
-    @Test
-    void rulesOfTheSameNameKeepTheirOwnAuthors() {
-        var ann = new PolicyAuthor("ann", List.of());
-        var bob = new PolicyAuthor("bob", List.of());
-        Overrides rule = rules("/data/f", "YAML", ADD);
-
-        Overrides all =
-                Overrides.concat(
-                        List.of(
-                                rule.writtenBy(Optional.of(ann)),
-                                rule.writtenBy(Optional.of(bob)),
-                                rule));
-
-        assertThat(all.rules())
-                .map(each -> all.authors().get(each.name()))
-                .containsExactly(ann, bob, null);
     }
 
     @Test

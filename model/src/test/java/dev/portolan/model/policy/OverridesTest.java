@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -144,19 +145,6 @@ class OverridesTest {
                 .hasMessageContaining(message);
     }
 
-    @Test
-    void refusesAReplicaCountUnderDivide() {
-        Document policy =
-                aPolicy("p")
-                        .dividing(ReplicaRule.Division.Even)
-                        .withOverride(
-                                "{'name':'r','jsonPatch':[{'op':'add','path':'/spec/replicas','value':1}]}")
-                        .document();
-
-        assertThatThrownBy(() -> PlacementPolicy.read(policy))
-                .hasMessageContaining("under mode Divide");
-    }
-
     static Stream<String[]> failsWithRuleAndMember() {
         return table(
                 """
@@ -172,7 +160,7 @@ class OverridesTest {
     @MethodSource
     void failsWithRuleAndMember(String operation, String message) {
         assertThat(failure(rule("'jsonPatch':[" + operation + "]"), WEB))
-                .startsWith("override \"r\" fails for member fra: ")
+                .startsWith("override \"OverridePolicy/p/r\" fails for member fra: ")
                 .contains(message);
     }
 
@@ -235,23 +223,27 @@ class OverridesTest {
     }
 
     @Test
-    void onlyARuleWithSelectorsReachesADependency() {
-        PlacementPolicy policy =
-                aPolicy("p")
-                        .withOverride("{'name':'placed'}")
-                        .withOverride(
-                                "{'name':'config','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}")
-                        .build();
+    void rulesApplyByPriorityWithinTheirSelectorsAndKeepTheirAuthors() {
+        OverridePolicy late = policy("a", "'priority':1,", "ann");
+        OverridePolicy early = policy("b", "", "bob");
 
-        assertThat(Overrides.forPlaced(policy, WEB).rules())
-                .extracting(OverrideRule::name)
-                .containsExactly("placed");
-        assertThat(
-                        Overrides.forDependency(
-                                        policy, json("{'apiVersion':'v1','kind':'ConfigMap'}"))
-                                .rules())
-                .extracting(OverrideRule::name)
-                .containsExactly("config");
+        Overrides found = new OverridePolicies(List.of(late, early)).rulesFor(WEB);
+
+        assertThat(found.rules())
+                .map(rule -> rule.name() + " by " + found.authors().get(rule.name()).user())
+                .containsExactly(
+                        "ClusterOverridePolicy/b/r by bob", "ClusterOverridePolicy/a/r by ann");
+    }
+
+    private static OverridePolicy policy(String name, String fields, String author) {
+        return OverridePolicy.read(
+                json(
+                        """
+                        {'metadata':{'name':'%s'},'status':{'author':{'user':'%s'}},'spec':{%s
+                         'resourceSelectors':[{'apiVersion':'apps/v1','kind':'Deployment'}],
+                         'overrides':[{'name':'r'},{'name':'config','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}]}}
+                        """
+                                .formatted(name, author, fields)));
     }
 
     static Stream<String[]> tellsWhatTheRulesMayChange() {
@@ -283,9 +275,9 @@ class OverridesTest {
         Document rules = json("{'list':[{'name':'r'," + fields + "}]}");
         Document policy =
                 aPolicy("p")
-                        .document()
+                        .overridePolicy()
                         .edit(root -> root.withObject("/spec").set("overrides", rules.at("list")));
-        return Overrides.forPlaced(PlacementPolicy.read(policy), WEB);
+        return new Overrides(OverridePolicy.read(policy).spec().overrides());
     }
 
     private static Document applied(Overrides overrides, Document template, MemberCluster member) {

@@ -317,11 +317,7 @@ final class ApplyPlanner {
                     "is protected, so it waits for a ResourceInterpreter with an"
                             + " initContainersPath");
         }
-        // With unknown overrides, writing the bare template would restart the pods just before the
-        // next decision.
-        if (desired.pins().isHeld()
-                || (desired.overrides().unknown()
-                        && live.filter(ManagedMetadata::isOverridden).isPresent())) {
+        if (desired.pins().isHeld()) {
             return CopyPlan.NOTHING;
         }
         // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no

@@ -45,6 +45,8 @@ import java.util.stream.Collectors;
  *     primary lacks
  * @param custom present if the template is a workload of a custom kind
  * @param overrides the rules that change the copies in some members
+ * @param lacksPolicy true while a Placement that propagates it names a policy that is gone, or that
+ *     no longer selects it
  * @param pins the versions that a staged rollout gives members in place of template and overrides
  * @param ordinals the first ordinal of a divided StatefulSet in each member
  */
@@ -58,6 +60,7 @@ public record DesiredObject(
         Map<String, String> substituteClasses,
         Optional<CustomWorkload> custom,
         Overrides overrides,
+        boolean lacksPolicy,
         PodLimits limits,
         ContentPins pins,
         Map<ClusterName, Long> ordinals)
@@ -96,6 +99,7 @@ public record DesiredObject(
                 Map.of(),
                 Optional.empty(),
                 Overrides.NONE,
+                /* lacksPolicy= */ false,
                 PodLimits.DEFAULT,
                 ContentPins.NONE,
                 Map.of());

@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -74,12 +75,36 @@ public record DesiredObjectFactory(
                 .map(desired -> protect(desired, users))
                 .map(desired -> limit(desired, users))
                 .map(desired ->
-                        desired.withOverrides(
-                                OverridePolicies.in(key.namespace(), lister)
-                                        .after(
-                                                PolicyOverrides.of(
-                                                        desired.template(), users, objects),
-                                                desired.template().content())));
+                        desired.with()
+                                .overrides(
+                                        OverridePolicies.in(key.namespace(), lister)
+                                                .rulesFor(desired.template().content()))
+                                .lacksPolicy(lacksPolicy(desired.template(), users))
+                                .build());
+    }
+
+    private boolean lacksPolicy(StoredObject template, List<PlacedWorkload> users) {
+        for (PlacedWorkload user : users) {
+            Optional<ResourceKey> named = user.placement().policyKey();
+            if (named.isPresent() && user.propagates(template.key())) {
+                Optional<StoredObject> policy = objects.apply(named.get());
+                if (policy.isEmpty()
+                        || (user.workload().equals(template.key())
+                                && hasDropped(policy.get(), template))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The scheduler reports a policy that cannot be read. */
+    private static boolean hasDropped(StoredObject policy, StoredObject template) {
+        return ObjectFields.tryRead(
+                        policy.content(),
+                        stored -> stored.decodeCached(PlacementPolicy.class, PlacementPolicy::read))
+                .filter(found -> !found.isFormer() && !found.selects(template.content()))
+                .isPresent();
     }
 
     private Optional<DesiredObject> assign(StoredObject template, List<PlacedWorkload> users) {

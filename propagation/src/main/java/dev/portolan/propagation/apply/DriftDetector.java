@@ -2,9 +2,9 @@ package dev.portolan.propagation.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.connect.Placeholders;
-import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

@@ -47,11 +47,11 @@ final class WriteControls {
                     "waits for the workloads in its annotation "
                             + PropagationAnnotations.START_AFTER);
         }
-        // The former policy may have suspended the object, ignored a field or overridden it.
+        // The former policy may have suspended the object, or ignored a field.
         return context.desiredState()
                         .byKey()
                         .find(key)
-                        .filter(desired -> desired.overrides().unknown())
+                        .filter(DesiredObject::lacksPolicy)
                         .isPresent()
                 ? CopyPlan.waitFor("waits for a new decision, since its policy no longer applies")
                 : CopyPlan.of(withMark(apply));

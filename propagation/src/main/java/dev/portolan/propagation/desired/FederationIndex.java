@@ -48,6 +48,7 @@ public final class FederationIndex {
     private static final Set<String> PORTOLAN_GROUPS =
             Set.of(
                     ResourceType.PORTOLAN_GROUP,
+                    ResourceType.INTERNAL_GROUP,
                     ResourceType.MCS_GROUP,
                     ResourceType.DNS_ENDPOINTS.group());
 
@@ -157,6 +158,8 @@ public final class FederationIndex {
                         ? unstaged.keySet()
                         : ResourceRanges.inNamespace(unstaged.keySet(), key.namespace());
         return inScope.stream()
+                .filter(candidate ->
+                        versions.stream().anyMatch(policy -> policy.maySelect(candidate.name())))
                 .flatMap(candidate -> objects.find(candidate).stream())
                 .filter(object ->
                         versions.stream().anyMatch(policy -> policy.selects(object.content())))

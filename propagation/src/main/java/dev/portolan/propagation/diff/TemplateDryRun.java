@@ -9,7 +9,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.policy.OverridePolicies;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
@@ -42,8 +41,7 @@ public final class TemplateDryRun implements MemberDryRun {
     }
 
     @Override
-    public List<String> objections(
-            ResourceKey key, Document template, Overrides overrides, ClusterReplicas share)
+    public List<String> objections(ResourceKey key, Document template, ClusterReplicas share)
             throws InterruptedException {
         MemberLink link = links.to(share.cluster());
         String path =
@@ -57,7 +55,7 @@ public final class TemplateDryRun implements MemberDryRun {
                             .map(
                                     desired.withOverrides(
                                                     OverridePolicies.in(key.namespace(), store)
-                                                            .after(overrides, template))
+                                                            .rulesFor(template))
                                             ::overriddenFor)
                             .orElse(desired);
         } catch (OverrideFailure e) {

@@ -10,6 +10,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.MoreExecutors;
 
+import dev.portolan.interpreters.quantity.Quantity;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemoryAllowance;
@@ -17,7 +18,6 @@ import dev.portolan.members.informer.PodGroup;
 import dev.portolan.members.informer.PodRecord;
 import dev.portolan.model.autoscale.ObservedPod;
 import dev.portolan.model.object.ObjectFields;
-import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 
+import dev.portolan.interpreters.patch.JsonMergePatch;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.TemplateWriter;
-import dev.portolan.model.patch.JsonMergePatch;
-import dev.portolan.model.patch.PatchResult;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;

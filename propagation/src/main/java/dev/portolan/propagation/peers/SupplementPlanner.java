@@ -3,13 +3,13 @@ package dev.portolan.propagation.peers;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 
+import dev.portolan.interpreters.patch.JsonEquality;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.informer.PodIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.object.ObjectSkeleton;
-import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;

@@ -5,6 +5,7 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.SystemObjects;
 import dev.portolan.model.resource.Write;
@@ -28,7 +29,6 @@ import java.util.function.Function;
  * reporting failure must never leave a DNS name without addresses.
  */
 final class MemberServiceDiff {
-    static final String API_VERSION = "portolan.dev/v1alpha1";
 
     private MemberServiceDiff() {}
 
@@ -79,7 +79,8 @@ final class MemberServiceDiff {
         }
         Document base =
                 before.isEmpty()
-                        ? SystemObjects.create(API_VERSION, MemberService.KIND, key, now)
+                        ? SystemObjects.create(
+                                ResourceType.INTERNAL_API_VERSION, MemberService.KIND, key, now)
                         : stored.orElseThrow().content();
         Document content = base.edit(root -> root.set("spec", Json.tree(service.spec())));
         return Optional.of(new Change(Write.createOrUpdate(key, content, stored), reported));

@@ -146,8 +146,7 @@ final class RolloutReconciler {
                                 pass.snapshot());
         Edit edit = new Edit.None();
         if (settlesAt.filter(time -> !time.isAfter(pass.now())).isPresent()
-                && !workload.isPaused()
-                && workload.written().hasKnownOverrides()) {
+                && !workload.isPaused()) {
             try {
                 if (workload.isEdited()) {
                     edit = toEdit(workload, before, pass);

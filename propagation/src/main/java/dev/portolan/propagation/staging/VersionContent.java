@@ -192,12 +192,6 @@ public record VersionContent(Part workload, SortedMap<ResourceKey, Part> configu
         return Optional.ofNullable(configuration.get(key));
     }
 
-    /** Returns false while the scheduler has yet to say which policy's overrides apply. */
-    public boolean hasKnownOverrides() {
-        return !workload.overrides().unknown()
-                && configuration.values().stream().noneMatch(part -> part.overrides().unknown());
-    }
-
     /** Returns true if an override of one of the objects fails for the member. */
     public boolean failsFor(MemberCluster member) {
         return Stream.concat(Stream.of(workload), configuration.values().stream())

@@ -565,7 +565,7 @@ class ControlledPlannerTest extends ApplyPlannerFixture {
                 json(
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'all'},
-                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}], 'propagation': %s}}
+                         'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}, {'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}], 'propagation': %s}}
                         """
                                 .formatted(propagation)));
     }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -20,6 +23,7 @@ import dev.portolan.propagation.desired.FederationSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -57,7 +61,36 @@ public final class DesiredStateOracle {
                 state = state.withDrill(drilled.get(), drill.drillMember().orElseThrow());
             }
         }
-        state = FullOverrides.addTo(state, placements, List.of(), objects);
+        Map<ResourceKey, DesiredObject> marked = new TreeMap<>(state.byKey());
+        for (Placement placement : placements) {
+            if (placement.policyKey().filter(key -> objects.apply(key).isEmpty()).isPresent()) {
+                Stream.concat(
+                                Stream.of(FullDesiredState.workloadKey(placement, List.of())),
+                                placement.spec().dependencies().stream()
+                                        .map(dependency -> dependency.key(placement.namespace())))
+                        .forEach(key ->
+                                marked.computeIfPresent(
+                                        key, (_, desired) -> desired.withLacksPolicy(true)));
+            }
+            placement
+                    .policyKey()
+                    .flatMap(objects)
+                    .flatMap(
+                            stored -> ObjectFields.tryRead(stored.content(), PlacementPolicy::read))
+                    .filter(policy -> !policy.isFormer())
+                    .ifPresent(policy ->
+                            marked.computeIfPresent(
+                                    FullDesiredState.workloadKey(placement, List.of()),
+                                    (_, desired) ->
+                                            policy.selects(desired.template().content())
+                                                    ? desired
+                                                    : desired.withLacksPolicy(true)));
+        }
+        marked.replaceAll((key, desired) ->
+                desired.withOverrides(
+                        OverridePolicies.in(key.namespace(), store)
+                                .rulesFor(desired.template().content())));
+        state = state.withObjects(marked);
         PropagationControls expected =
                 controls.read(
                         Maps.uniqueIndex(

@@ -191,9 +191,7 @@ final class FullControlledPlanner {
     private boolean holdWithoutPolicy(CopyPlan.Apply apply) {
         DesiredObject desired = context.desiredState().byKey().get(apply.key());
         boolean isHeld =
-                apply.verb() == CopyPlan.Verb.APPLY
-                        && desired != null
-                        && desired.overrides().unknown();
+                apply.verb() == CopyPlan.Verb.APPLY && desired != null && desired.lacksPolicy();
         if (isHeld) {
             waiting.put(
                     apply.key(), "waits for a new decision, since its policy no longer applies");

@@ -79,6 +79,7 @@ public record FullDesiredState(
                                 classes,
                                 desired.custom(),
                                 desired.overrides(),
+                                desired.lacksPolicy(),
                                 desired.limits(),
                                 desired.pins(),
                                 Map.of()));

@@ -298,10 +298,7 @@ final class FullPlanner {
         if (desired.pins().isHeld()) {
             return Optional.empty();
         }
-        if (desired.overrides().unknown() && live != null && ManagedMetadata.isOverridden(live)) {
-            // Writing the bare template would restart the pods just before the next decision.
-            return Optional.empty();
-        }
+
         // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
         // digest and causes no apply.
         int manifestReplicas =

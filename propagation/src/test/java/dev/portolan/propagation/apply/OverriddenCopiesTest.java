@@ -13,8 +13,6 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.policy.FormerPolicy;
-import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -34,7 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Tests the way from a policy's overrides to the writes in the member fra. */
+/** Tests the way from an override policy to the writes in the member fra. */
 class OverriddenCopiesTest extends ApplyPlannerFixture {
     private static final String BROKEN =
             "{'name':'broken','jsonPatch':[{'op':'remove','path':'/spec/nothing'}]}";
@@ -63,7 +61,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
                 .satisfies(apply -> {
                     assertThat(apply.body().labels()).containsEntry("a", "2");
                     assertThat(apply.body().annotations())
-                            .containsEntry(ManagedMetadata.OVERRIDES, "a");
+                            .containsEntry(ManagedMetadata.OVERRIDES, "OverridePolicy/p/a");
                 });
     }
 
@@ -91,7 +89,8 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
 
         assertThat(plan.applies()).isEmpty();
         assertThat(plan.deletes()).isEmpty();
-        assertThat(plan.waiting().get(WEB)).startsWith("override \"broken\" fails for member fra");
+        assertThat(plan.waiting().get(WEB))
+                .startsWith("override \"OverridePolicy/p/broken\" fails for member fra");
     }
 
     @Test
@@ -142,61 +141,13 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     }
 
     @Test
-    void aSharedDependencyKeepsTheOverridesOfAFormerPolicy() {
-        Document former =
-                FormerPolicy.of(
-                        policy("p")
-                                .withOverride(
-                                        "{'name':'old','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}")
-                                .document());
-        put(FormerPolicy.TYPE, former);
-        putPolicy(policy("p"));
-        put(ResourceType.DEPLOYMENTS, deployment("api", 1));
-        addPlacement(
-                "Deployment", "api", former.name(), "{'plural':'configmaps','name':'settings'}");
-        replan();
-        assertThat(desiredObjects)
-                .hasEntrySatisfying(
-                        key(ResourceType.CONFIG_MAPS, "settings"),
-                        desired ->
-                                assertThat(desired.overrides().rules())
-                                        .extracting(OverrideRule::name)
-                                        .containsExactly("old"));
-    }
+    void aDeselectedWorkloadIsNotWrittenBeforeItsNextDecision() {
+        putPolicy(policy("p").withOverride(label("a", "1")));
+        applyAll();
 
-    @Test
-    void aSharedDependencyGetsOnlyTheNewestOverridesOfAPolicy() {
-        String rule = "{'name':'%s','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}";
-        Document former =
-                FormerPolicy.of(policy("p").withOverride(rule.formatted("old")).document());
-        putPolicy(policy("p").withOverride(rule.formatted("new")));
-        put(FormerPolicy.TYPE, former);
-        addPlacement("ConfigMap", "settings", former.name(), "");
-        replan();
-        assertThat(desiredObjects)
-                .hasEntrySatisfying(
-                        key(ResourceType.CONFIG_MAPS, "settings"),
-                        desired ->
-                                assertThat(desired.overrides().rules())
-                                        .extracting(OverrideRule::name)
-                                        .containsExactly("new"));
-    }
+        putPolicy(policy("p").selecting("v1", "Secret"));
 
-    @Test
-    void theRulesOfSeveralPoliciesApplyToADependencyWithItsOwnPolicyLast() {
-        String rule = "{'name':'%s','resourceSelectors':[{'apiVersion':'v1','kind':'ConfigMap'}]}";
-        put(ResourceType.DEPLOYMENTS, deployment("api", 1));
-        addPlacement("Deployment", "api", "q", "{'plural':'configmaps','name':'settings'}");
-        addPlacement("ConfigMap", "settings", "own", "");
-        putPolicy(policy("p").withPriority(2).withOverride(rule.formatted("high")));
-        putPolicy(policy("q").withPriority(1).withOverride(rule.formatted("low")));
-        putPolicy(policy("own").selecting("v1", "ConfigMap").withOverride("{'name':'own'}"));
-
-        var _ = replan();
-
-        assertThat(desiredObjects.get(SETTINGS).overrides().rules())
-                .extracting(OverrideRule::name)
-                .containsExactly("low", "high", "own");
+        assertThat(replan().applies()).isEmpty();
     }
 
     @Test
@@ -235,20 +186,21 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
     void aRunningCopyDoesNotGainAClaimThatWouldNotPinIt() {
         putPolicy(policy("p"));
         applyAll();
-        Document mounting =
+        PolicyFixture mounting =
                 policy("p")
                         .withOverride(
-                                "{'name':'d','jsonPatch':[{'op':'add','path':'/spec/template/spec/volumes','value':[{'persistentVolumeClaim':{'claimName':'d'}}]}]}")
-                        .document();
+                                "{'name':'d','jsonPatch':[{'op':'add','path':'/spec/template/spec/volumes','value':[{'persistentVolumeClaim':{'claimName':'d'}}]}]}");
 
-        put(ResourceType.PLACEMENT_POLICIES, mounting);
+        putPolicy(mounting);
         assertThat(replan().applies()).isEmpty();
         assertThat(replan().waiting().get(WEB)).contains("leave the data behind");
 
         put(
                 ResourceType.PLACEMENT_POLICIES,
-                mounting.edit(root ->
-                        root.withObject("/spec").put("volumeAffinity", "StartWithoutData")));
+                mounting.document()
+                        .edit(root ->
+                                root.withObject("/spec")
+                                        .put("volumeAffinity", "StartWithoutData")));
         assertThat(replan().applies()).hasSize(1);
     }
 
@@ -276,17 +228,23 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
 
     @Test
     void admissionDecidesOnATenantsCopyButNotOnItsScale() {
+        putPolicy(policy("p"));
         put(
-                ResourceType.PLACEMENT_POLICIES,
+                ResourceType.OVERRIDE_POLICIES,
                 policy("p")
                         .withOverride(label("a", "1"))
-                        .document()
+                        .overridePolicy()
                         .edit(root -> root.withObject("/status/author").put("user", "edda")));
         var denying =
                 new ApplyStateMachine(
                         new FederationUid("f"),
                         MembersOptions.DEFAULTS,
-                        (_, rules, _) -> Optional.of("not for " + rules.authors().get("a").user()));
+                        (_, rules, _) ->
+                                Optional.of(
+                                        "not for "
+                                                + rules.authors()
+                                                        .get("OverridePolicy/p/a")
+                                                        .user()));
         Supplier<CopyPlan> plan =
                 () -> denying.plan(WEB, CopyState.EMPTY, context(), Set.of(), Instant.EPOCH).plan();
         var _ = replan();
@@ -294,7 +252,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
         assertThat(plan.get().apply()).isEmpty();
         assertThat(plan.get().waiting())
                 .map(CopyPlan.Wait::reason)
-                .contains("override \"a\" fails for member fra: not for edda");
+                .contains("override \"OverridePolicy/p/a\" fails for member fra: not for edda");
 
         liveObjects.put(
                 WEB,
@@ -338,6 +296,7 @@ class OverriddenCopiesTest extends ApplyPlannerFixture {
 
     private void putPolicy(PolicyFixture policy) {
         put(ResourceType.PLACEMENT_POLICIES, policy.document());
+        put(ResourceType.OVERRIDE_POLICIES, policy.overridePolicy());
     }
 
     private void put(ResourceType type, Document object) {

@@ -63,8 +63,8 @@ final class DividedWorkloadTest {
         put(
                 ResourceType.PLACEMENT_POLICIES,
                 "{'metadata': {'namespace': 'shop', 'name': 'all'}, 'spec': {'resourceSelectors':"
-                    + " [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}], 'replicas': {'mode':"
-                    + " 'Divide'}}}");
+                        + " [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}, {'apiVersion':"
+                        + " 'batch/v1', 'kind': 'CronJob'}], 'replicas': {'mode': 'Divide'}}}");
         elect(Instant.EPOCH);
     }
 

@@ -129,8 +129,12 @@ final class RandomEdits {
                         : "";
         put(
                 ResourceType.PLACEMENT_POLICIES,
-                "{'metadata': {'namespace': '%s', 'name': '%s'}, 'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment', 'labelSelector': {'matchLabels': {'app': 'x'}}}, {'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}], 'overrides': [%s], 'propagation': {%s}%s}}"
-                        .formatted(namespace, name, overrides, propagation, rollout));
+                "{'metadata': {'namespace': '%s', 'name': '%s'}, 'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment', 'labelSelector': {'matchLabels': {'app': 'x'}}}, {'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}], 'propagation': {%s}%s}}"
+                        .formatted(namespace, name, propagation, rollout));
+        put(
+                ResourceType.OVERRIDE_POLICIES,
+                "{'metadata': {'namespace': '%s', 'name': '%s'}, 'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment', 'labelSelector': {'matchLabels': {'app': 'x'}}}, {'apiVersion': 'apps/v1', 'kind': 'StatefulSet'}, {'apiVersion': 'v1', 'kind': 'ConfigMap'}], 'overrides': [%s]}}"
+                        .formatted(namespace, name, overrides));
     }
 
     private void putDependency(Kind kind) {

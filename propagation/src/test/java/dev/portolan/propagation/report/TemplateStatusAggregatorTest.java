@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.Overrides;
-import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -84,14 +84,16 @@ class TemplateStatusAggregatorTest {
         assertThat(status("/unavailableReplicas")).isEqualTo("5");
 
         overrides =
-                Overrides.forPlaced(
-                        PlacementPolicy.read(
-                                PolicyFixture.aPolicy("p")
-                                        .withOverride(
-                                                "{'name': 'two', 'jsonPatch': [{'op': 'replace',"
-                                                    + " 'path': '/spec/replicas', 'value': 2}]}")
-                                        .document()),
-                        template.content());
+                new Overrides(
+                        OverridePolicy.read(
+                                        PolicyFixture.aPolicy("p")
+                                                .withOverride(
+                                                        "{'name': 'two', 'jsonPatch': [{'op':"
+                                                            + " 'replace', 'path':"
+                                                            + " '/spec/replicas', 'value': 2}]}")
+                                                .overridePolicy())
+                                .spec()
+                                .overrides());
 
         assertThat(conditions())
                 .containsExactly(

@@ -112,7 +112,7 @@ class RolloutReconcilerTest {
         List.of(1, 1, 1, 600).forEach(federation::passAfter);
 
         assertThat(federation.status("web").message())
-                .contains("waits for a: override \"zone\" fails");
+                .contains("waits for a: override \"OverridePolicy/all/zone\" fails");
         assertThat(federation.status("web").drained()).isEmpty();
     }
 

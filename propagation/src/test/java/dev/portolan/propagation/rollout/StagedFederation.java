@@ -96,13 +96,23 @@ final class StagedFederation implements AutoCloseable {
                 """
                 {'metadata': {'namespace': 'shop', 'name': 'all'},
                  'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}],
-                  'overrides': [%s],
                   'rollout': {
                    'gates': [{'name': 'ready', 'expression': 'object.status.readyReplicas > 0'}],
                    'waves': [{'name': 'canary', 'clusters': {'clusterNames': ['a']}, 'soak': '%s'},
                              {'name': 'production', 'approval': true}]}}}
                 """
-                        .formatted(overrides, soak));
+                        .formatted(soak));
+        put(
+                ResourceType.OVERRIDE_POLICIES,
+                """
+                {'metadata': {'namespace': 'shop', 'name': 'all'},
+                 'spec': {'resourceSelectors': [{'apiVersion': 'apps/v1', 'kind': 'Deployment'}%s], 'overrides': [%s]}}
+                """
+                        .formatted(
+                                overrides.contains("'kind': 'ConfigMap'")
+                                        ? ", {'apiVersion': 'v1', 'kind': 'ConfigMap'}"
+                                        : "",
+                                overrides));
     }
 
     void settings(String colour) {

@@ -165,7 +165,7 @@ final class DrillRunner implements Reconciler<ResourceKey> {
             return new OverrideResult.Applied(workload);
         }
         return new CopyPreview(ports.store(), ports.members(), ports.admission())
-                .copyOf(workload, view.placement(), cluster);
+                .copyOf(workload, cluster);
     }
 
     private Status blocked(RecoveryOperation drill, String message) {

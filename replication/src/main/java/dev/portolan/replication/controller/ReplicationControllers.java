@@ -80,7 +80,8 @@ public final class ReplicationControllers {
         /** Writes a spec to a member's VolumeGroup. */
         void apply(ClusterName member, VolumeGroup.Spec spec, Term term) {
             ResourceKey key = ApplicationViewReader.volumeGroupKey(GroupName.parse(spec.group()));
-            ObjectNode object = ObjectSkeleton.of("portolan.dev/v1alpha1", VolumeGroup.KIND, key);
+            ObjectNode object =
+                    ObjectSkeleton.of(ResourceType.INTERNAL_API_VERSION, VolumeGroup.KIND, key);
             object.set("spec", Json.tree(spec));
             members.apply(member, Document.wrap(object), term);
         }

@@ -85,7 +85,7 @@ final class TemporaryObjects {
         metadata.withObject("/labels").put(purpose.label, labelValue());
         metadata.putArray("ownerReferences")
                 .addObject()
-                .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                .put("apiVersion", ResourceType.INTERNAL_API_VERSION)
                 .put("kind", VolumeGroup.KIND)
                 .put("name", VolumeGroup.objectName(group))
                 .put("uid", ownerUid);

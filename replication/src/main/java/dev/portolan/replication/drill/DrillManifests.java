@@ -71,8 +71,7 @@ public final class DrillManifests {
                 drill.status().startTime().orElseThrow().getEpochSecond()
                         + options.timeoutSeconds()
                         + options.keepSeconds();
-        String apiVersion = ResourceType.PORTOLAN_GROUP + "/v1alpha1";
-        return object(apiVersion, VolumeDrill.KIND, name, Json.tree(spec()))
+        return object(ResourceType.INTERNAL_API_VERSION, VolumeDrill.KIND, name, Json.tree(spec()))
                 .edit(root ->
                         root.withObject("/metadata/annotations")
                                 .put(VolumeDrill.DEADLINE, Long.toString(deadline)));

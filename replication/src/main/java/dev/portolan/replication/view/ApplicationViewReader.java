@@ -377,7 +377,7 @@ public final class ApplicationViewReader {
         if (refusal.isPresent()) {
             return Maps.toMap(clusters.keySet(), _ -> refusal.get());
         }
-        Overrides all = copies.overridesOf(workload, placement);
+        Overrides all = copies.overridesOf(workload);
         if (!all.mayChangeScheduling(workload)) {
             return Map.of();
         }

@@ -1,24 +1,18 @@
 package dev.portolan.replication.view;
 
-import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
-import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.CopyAdmission;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.Overrides;
-import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
-import dev.portolan.model.resource.ResourceType;
 
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * Finds out what overrides and admission would make of a workload in a member that does not have it
@@ -26,11 +20,23 @@ import java.util.function.Function;
  */
 public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission admission) {
     /**
-     * Returns the workload as it would run in the member after a failover. May block on webhooks.
+     * Returns an object as the member would get it in a failover. May block on webhooks. As in
+     * propagation, the rules of administrators alone are not admitted again.
      */
-    public OverrideResult copyOf(
-            Document workload, Optional<Placement> placement, MemberCluster member) {
-        return admitted(workload, overridesOf(workload, placement), member);
+    public OverrideResult copyOf(Document template, MemberCluster member) {
+        Overrides all = overridesOf(template);
+        OverrideResult result = all.apply(template, member);
+        Overrides.Variant variant = all.variantFor(member);
+        Overrides rules = all.only(variant.rules());
+        if (result instanceof OverrideResult.Failed || rules.authors().isEmpty()) {
+            return result;
+        }
+        return admission
+                .denial(template, rules, member)
+                .<OverrideResult>map(denial ->
+                        new OverrideResult.Failed(
+                                variant.lastPatchingRule(), member.name(), denial))
+                .orElse(result);
     }
 
     /**
@@ -43,26 +49,23 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
             Document workload,
             Optional<Placement> placement,
             MemberCluster member) {
-        if (copyOf(workload, placement, member) instanceof OverrideResult.Failed failed
+        if (copyOf(workload, member) instanceof OverrideResult.Failed failed
                 && !hasCopy(member, key)) {
             return Optional.of(new CopyDenial(failed.message(), true));
         }
         return placement.flatMap(placed ->
                 placed.configuration(dependency -> dependency.goesTo(member.name())).stream()
-                        .flatMap(dependency ->
-                                configurationDenial(dependency, placed, member).stream())
+                        .flatMap(dependency -> configurationDenial(dependency, member).stream())
                         .findFirst());
     }
 
-    private Optional<CopyDenial> configurationDenial(
-            ResourceKey key, Placement placement, MemberCluster member) {
+    private Optional<CopyDenial> configurationDenial(ResourceKey key, MemberCluster member) {
         Document template = store.localContent(key).orElse(null);
         if (template == null) {
             return Optional.empty();
         }
-        Overrides rules = overridesOf(template, Optional.of(placement), Overrides::forDependency);
-        if (admitted(template, rules, member) instanceof OverrideResult.Failed failed
-                && !hasOtherRules(key, template, placement)
+
+        if (copyOf(template, member) instanceof OverrideResult.Failed failed
                 && !hasCopy(member, key)) {
             return Optional.of(
                     new CopyDenial(
@@ -82,59 +85,8 @@ public record CopyPreview(ResourceStore store, MemberPort members, CopyAdmission
         }
     }
 
-    /**
-     * Returns true if a dependency is placed by itself, or also follows the workload of another
-     * policy. Further rules may then mend its copy.
-     */
-    private boolean hasOtherRules(ResourceKey key, Document template, Placement placement) {
-        return ObjectFields.readable(
-                        store.localContents(ResourceType.PLACEMENTS, key.namespace()),
-                        Placement::read)
-                .anyMatch(other ->
-                        places(other, template)
-                                || (other.configuration().contains(key)
-                                        && !other.policyKey().equals(placement.policyKey())));
-    }
-
-    private static boolean places(Placement placement, Document template) {
-        Placement.Target target = placement.spec().workload();
-        return target.kind().equals(template.kind()) && target.name().equals(template.name());
-    }
-
-    /** Returns the rules that change a workload's copies, with their authors. */
-    Overrides overridesOf(Document workload, Optional<Placement> placement) {
-        return overridesOf(workload, placement, Overrides::forPlaced);
-    }
-
-    private Overrides overridesOf(
-            Document object,
-            Optional<Placement> placement,
-            BiFunction<PlacementPolicy, Document, Overrides> selection) {
-        Optional<Document> policy =
-                placement.flatMap(Placement::policyKey).flatMap(store::localContent);
-        // The scheduler reports an unreadable policy.
-        Overrides ofPlacement =
-                policy.flatMap(stored -> ObjectFields.tryRead(stored, Overrides::readPolicy))
-                        .flatMap(Function.identity())
-                        .map(found -> selection.apply(found, object))
-                        .orElse(Overrides.NONE)
-                        .writtenBy(policy.flatMap(PolicyAuthor::of));
-        return OverridePolicies.in(object.namespace(), store).after(ofPlacement, object);
-    }
-
-    /** As in propagation, the rules of administrators alone are not admitted again. */
-    private OverrideResult admitted(Document template, Overrides all, MemberCluster member) {
-        OverrideResult result = all.apply(template, member);
-        Overrides.Variant variant = all.variantFor(member);
-        Overrides rules = all.only(variant.rules());
-        if (result instanceof OverrideResult.Failed || rules.authors().isEmpty()) {
-            return result;
-        }
-        return admission
-                .denial(template, rules, member)
-                .<OverrideResult>map(denial ->
-                        new OverrideResult.Failed(
-                                variant.lastPatchingRule(), member.name(), denial))
-                .orElse(result);
+    /** Returns the rules that change an object's copies, with their authors. */
+    Overrides overridesOf(Document template) {
+        return OverridePolicies.in(template.namespace(), store).rulesFor(template);
     }
 }

@@ -168,7 +168,7 @@ final class StaleProtectionTest {
     private void put(ClusterName member, VolumeGroup.Spec spec) {
         ObjectNode object =
                 ObjectSkeleton.of(
-                        "portolan.dev/v1alpha1",
+                        "internal.portolan.dev/v1alpha1",
                         VolumeGroup.KIND,
                         ApplicationViewReader.volumeGroupKey(GROUP));
         object.set("spec", Json.tree(spec));

@@ -16,8 +16,6 @@ import dev.portolan.replication.fake.FakeVolumeMemberPort;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashSet;
 import java.util.Locale;
@@ -50,11 +48,11 @@ class CopyPreviewTest {
     void override() {
         store.put(SETTINGS, object("v1", "ConfigMap"));
         store.put(
-                placement.policyKey().orElseThrow(),
+                new ResourceKey(ResourceType.OVERRIDE_POLICIES, SHOP, "db"),
                 Document.parse(
                         """
-                        {"kind": "PlacementPolicy", "metadata": {"namespace": "shop", "name": "db"}, "status": {"author": {"user": "ann"}},
-                         "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "StatefulSet"}],
+                        {"kind": "OverridePolicy", "metadata": {"namespace": "shop", "name": "db"}, "status": {"author": {"user": "ann"}},
+                         "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "StatefulSet"}, {"apiVersion": "v1", "kind": "ConfigMap"}],
                           "overrides": [{"name": "pods", "labels": {"set": {"a": "b"}}},
                            {"name": "files", "labels": {"set": {"a": "b"}}, "resourceSelectors": [{"apiVersion": "v1", "kind": "ConfigMap"}]}]}}
                         """));
@@ -64,13 +62,17 @@ class CopyPreviewTest {
     void onlyACopyThatTheMemberLacksCounts() {
         assertThat(denial())
                 .contains(
-                        new CopyDenial("override \"pods\" fails for member lon: no labels", true));
+                        new CopyDenial(
+                                "override \"OverridePolicy/db/pods\" fails for member lon: no"
+                                        + " labels",
+                                true));
 
         inMember.add(WORKLOAD);
         assertThat(denial())
                 .contains(
                         new CopyDenial(
-                                "ConfigMap db: override \"files\" fails for member lon: no labels",
+                                "ConfigMap db: override \"OverridePolicy/db/files\" fails for"
+                                        + " member lon: no labels",
                                 false));
 
         inMember.add(SETTINGS);
@@ -82,16 +84,6 @@ class CopyPreviewTest {
         members = new FakeVolumeMemberPort(Map.of());
 
         assertThat(denial()).isPresent();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"Deployment, db, true", "Deployment, other, false", "ConfigMap, db, false"})
-    void aDependencyThatFurtherRulesMayReachIsLeftOut(String kind, String policy, boolean counts) {
-        inMember.add(WORKLOAD);
-
-        place(kind, policy);
-
-        assertThat(denial().isPresent()).isEqualTo(counts);
     }
 
     private Optional<CopyDenial> denial() {

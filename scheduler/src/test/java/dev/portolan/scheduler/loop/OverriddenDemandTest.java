@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,7 +54,9 @@ final class OverriddenDemandTest {
 
     @Test
     void fitsAndReservesEachMembersOwnRequest() {
-        harness.with(evenly().withOverride(cpuOverride("lon", "3")))
+        harness.with(
+                        evenly().selecting("apps/v1", "Deployment", "web")
+                                .withOverride(cpuOverride("lon", "3")))
                 .apply(deployment("web", 8, "1"));
 
         assertThat(harness.replicasByCluster(WEB)).hasToString("{fra=6, lon=2}");
@@ -220,11 +223,11 @@ final class OverriddenDemandTest {
         assertThat(harness.replicasByCluster(WEB)).hasToString("{fra=6, lon=2}");
         assertThat(explain().verdicts().getLast().reason())
                 .startsWith(
-                        "keeps 2 replicas and takes no new ones, because override \"broken\" fails"
-                                + " for member lon: ");
+                        "keeps 2 replicas and takes no new ones, because override"
+                                + " \"OverridePolicy/p/broken\" fails for member lon: ");
         assertThat(harness.replicasByCluster("new-deployment")).hasToString("{fra=2}");
         assertThat(harness.findPlacement("new-deployment").orElseThrow().status().reason())
-                .contains("override \"broken\" fails for member lon: ");
+                .contains("override \"OverridePolicy/p/broken\" fails for member lon: ");
         assertThat(harness.events).anyMatch(event -> event.reason().equals("OverrideFailed"));
     }
 
@@ -396,7 +399,9 @@ final class OverriddenDemandTest {
     void theReservationFollowsAnOverridePolicy() {
         harness.with(evenly().withOverride(cpuOverride("lon", "2")))
                 .apply(deployment("web", 4, "1"));
-        Document larger = overridePolicy(cpuOverride("lon", "3"));
+        Document larger =
+                overridePolicy(cpuOverride("lon", "3"))
+                        .edit(root -> root.withObject("/spec").put("priority", 1));
 
         harness.apply(larger);
         assertThat(web().spec().reservedOn(LON).display("cpu")).isEqualTo("6");
@@ -491,9 +496,10 @@ final class OverriddenDemandTest {
 
     private String countsWith(int fra, int lon) {
         harness.with(
-                aPolicy("p")
-                        .withOverride(patchOverride("fra", "/spec/replicas", "" + fra))
-                        .withOverride(patchOverride("lon", "/spec/replicas", "" + lon)));
+                        aPolicy("p")
+                                .withOverride(patchOverride("fra", "/spec/replicas", "" + fra))
+                                .withOverride(patchOverride("lon", "/spec/replicas", "" + lon)))
+                .advanceTime(Duration.ofSeconds(10));
         return "%s of %d, %d unplaced"
                 .formatted(
                         harness.replicasByCluster(WEB),

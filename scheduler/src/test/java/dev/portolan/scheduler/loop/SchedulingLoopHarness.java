@@ -105,7 +105,10 @@ public final class SchedulingLoopHarness {
     }
 
     public SchedulingLoopHarness with(PolicyFixture policy) {
-        return apply(policy.document());
+        Document overrides = policy.overridePolicy();
+        return policy.hasOverrides() || state().get(key(overrides)).isPresent()
+                ? apply(overrides, policy.document())
+                : apply(policy.document());
     }
 
     /** Creates or replaces objects, in one transaction. */

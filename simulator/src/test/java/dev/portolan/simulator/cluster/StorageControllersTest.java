@@ -86,7 +86,7 @@ class StorageControllersTest {
         write("data", "bytes");
         member.apply(
                 """
-                {apiVersion: portolan.dev/v1alpha1, kind: VolumeGroup, metadata: {name: db},
+                {apiVersion: internal.portolan.dev/v1alpha1, kind: VolumeGroup, metadata: {name: db},
                  spec: {claims: [data]}}
                 """);
         member.delete(member.get(ResourceType.VOLUME_CLAIMS, "data"));

@@ -2,10 +2,10 @@ package dev.portolan.api.admission.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
-import dev.portolan.model.cel.ValueType;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgram;
+import dev.portolan.interpreters.cel.ValueType;
 
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package dev.portolan.api.admission.match;
 
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelLibrary;
+import dev.portolan.interpreters.cel.CelOverload;
+import dev.portolan.interpreters.cel.OpaqueValue;
 import dev.portolan.model.access.AccessRequest;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelLibrary;
-import dev.portolan.model.cel.CelOverload;
-import dev.portolan.model.cel.OpaqueValue;
 import dev.portolan.model.resource.Namespace;
 
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package dev.portolan.api.admission.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.CelException;
 
 import java.util.ArrayList;
 import java.util.List;

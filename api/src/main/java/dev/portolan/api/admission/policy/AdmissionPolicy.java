@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.api.admission.match.AdmissionExpression;
 import dev.portolan.api.admission.match.MatchConditions;
 import dev.portolan.api.admission.match.RequestMatcher;
-import dev.portolan.model.cel.CelEnvironment;
-import dev.portolan.model.cel.ValueType;
+import dev.portolan.interpreters.cel.CelEnvironment;
+import dev.portolan.interpreters.cel.ValueType;
 import dev.portolan.model.resource.Document;
 
 import java.util.ArrayList;

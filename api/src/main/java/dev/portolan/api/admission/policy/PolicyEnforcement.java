@@ -15,8 +15,8 @@ import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.protocol.StatusCause;
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 

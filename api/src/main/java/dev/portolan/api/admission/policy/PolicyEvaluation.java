@@ -3,8 +3,8 @@ package dev.portolan.api.admission.policy;
 import com.google.common.collect.Maps;
 
 import dev.portolan.api.admission.match.AdmissionExpression;
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
 import dev.portolan.model.resource.MessageText;
 
 import java.util.ArrayList;

@@ -15,10 +15,10 @@ import dev.portolan.api.protocol.AuditAnnotations;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.protocol.StatusCause;
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.model.resource.LabelSyntax;
 
 import org.slf4j.Logger;

@@ -7,7 +7,7 @@ import dev.portolan.api.protocol.ApiErrors;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.model.patch.JsonTreeLimits;
+import dev.portolan.interpreters.patch.JsonTreeLimits;
 import dev.portolan.model.resource.Document;
 
 import java.util.List;

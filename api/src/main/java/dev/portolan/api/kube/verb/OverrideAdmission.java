@@ -3,14 +3,12 @@ package dev.portolan.api.kube.verb;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.kube.verb.OverrideScope.Placing;
 import dev.portolan.api.kube.verb.OverrideTrial.Subject;
-import dev.portolan.api.schema.KubeFedNames;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.validation.AdmissionCheck;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverridePolicy;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
@@ -22,11 +20,9 @@ import dev.portolan.model.rollout.RolloutSnapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -45,6 +41,7 @@ final class OverrideAdmission {
                     "/spec/priority",
                     "/spec/excludeNamespaces",
                     "/spec/replicas/mode",
+                    "/spec/volumeAffinity",
                     "/status/author");
 
     private final AdmissionCheck.ObjectLister objects;
@@ -86,7 +83,7 @@ final class OverrideAdmission {
                                                         .equals(object.annotations()))
                                 .isPresent();
         return onlyReports
-                        || type.group().equals(ResourceType.PORTOLAN_GROUP)
+                        || ResourceType.isPortolanGroup(type.group())
                         || type.equals(ResourceType.EVENTS)
                         || type.equals(ResourceType.LEASES)
                 ? List.of()
@@ -95,37 +92,36 @@ final class OverrideAdmission {
 
     private List<String> checkPolicy(
             ResourceRequest request, Document document, Optional<Document> old) {
-        var scope = new OverrideScope(objects, rbac);
-        boolean hasOverridePolicies =
-                !scope.overridePolicies(Namespace.NONE).isEmpty()
-                        || !objects.list(ResourceType.OVERRIDE_POLICIES, document.namespace())
-                                .isEmpty();
-        if (document.at("spec", "overrides").isEmpty() && !hasOverridePolicies) {
-            return List.of();
-        }
+        var scope = new OverrideScope(objects, rbac, request);
+        // For a cluster-wide policy, the second list has those of all namespaces.
+        List<ResourceSelector> overridden =
+                Stream.concat(
+                                objects
+                                        .list(
+                                                ResourceType.CLUSTER_OVERRIDE_POLICIES,
+                                                Namespace.NONE)
+                                        .stream(),
+                                objects
+                                        .list(ResourceType.OVERRIDE_POLICIES, document.namespace())
+                                        .stream())
+                        .flatMap(stored -> OverridePolicy.tryRead(stored).stream())
+                        .flatMap(policy -> policy.spec().resourceSelectors().stream())
+                        .toList();
         Placing placing = Placing.read(document);
-        PlacementPolicy.Spec spec = placing.policy().spec();
         Optional<Placing> before =
                 old.flatMap(stored -> ObjectFields.tryRead(stored, Placing::read));
-        var trial = new OverrideTrial(request, document, spec.overrides(), scope, copies);
+        var trial = new OverrideTrial(request, document, List.of(), scope, copies);
         forEachObject(
-                Stream.concat(
-                                spec.resourceSelectors().stream(),
-                                spec.overrides().stream()
-                                        .flatMap(rule -> rule.resourceSelectors().stream()))
-                        .toList(),
+                overridden,
                 document.namespace(),
                 (kind, object) -> {
-                    Placing applied = scope.appliedTo(object, placing);
-                    if (applied.retains()
-                            || placing.policy().selects(object)
-                            || placing.overridesFor(object).hasRules()) {
-                        OverridePolicies others = scope.overridePolicies(object.namespace());
+                    if (placing.policy().selects(object)
+                            || scope.follows(placing.policy(), kind.type(), object)) {
+                        OverridePolicies policies = scope.overridePolicies(object.namespace());
                         trial.run(
                                 kind,
-                                new Subject(Optional.of(applied), others, object),
-                                before.map(last -> Optional.of(scope.appliedTo(object, last)))
-                                        .map(last -> new Subject(last, others, object)));
+                                new Subject(Optional.of(placing), policies, object),
+                                before.map(_ -> new Subject(before, policies, object)));
                     }
                 });
         return trial.warnings();
@@ -140,7 +136,7 @@ final class OverrideAdmission {
         List<OverridePolicy> versions =
                 Stream.concat(Stream.of(policy), old.flatMap(OverridePolicy::tryRead).stream())
                         .toList();
-        var scope = new OverrideScope(objects, rbac);
+        var scope = new OverrideScope(objects, rbac, request);
         var trial = new OverrideTrial(request, document, policy.spec().overrides(), scope, copies);
         Map<Namespace, OverridePolicies> changed = new HashMap<>();
         forEachObject(
@@ -171,7 +167,7 @@ final class OverrideAdmission {
         List<Optional<Placing>> found =
                 scope.policies(object.namespace()).stream()
                         .filter(placing -> scope.propagates(placing.policy(), kind.type(), object))
-                        .map(placing -> Optional.of(scope.appliedTo(object, placing)))
+                        .map(Optional::of)
                         .toList();
         return found.isEmpty() ? List.of(Optional.empty()) : found;
     }
@@ -213,55 +209,21 @@ final class OverrideAdmission {
 
     private List<String> checkTemplate(
             ResourceRequest request, Document template, Optional<Document> old) {
-        var scope = new OverrideScope(objects, rbac);
-        OverridePolicies others = scope.overridePolicies(template.namespace());
-        Set<Optional<Placing>> placings = new LinkedHashSet<>();
-        if (others.after(Overrides.NONE, template).hasRules()) {
-            placings.addAll(propagating(scope, request.kind(), template));
-        }
-        for (Document policy :
-                PlacementPolicy.inReachOf(template.namespace(), objects::list)
-                        .filter(stored -> !stored.at("spec", "overrides").isEmpty())
-                        .toList()) {
-            Optional<Placing> placing =
-                    ObjectFields.tryRead(policy, Placing::read)
-                            .map(found -> scope.appliedTo(template, found))
-                            .filter(found -> found.overridesFor(template).hasRules())
-                            .filter(found ->
-                                    !found.policy().isFormer()
-                                            || scope.propagates(
-                                                    found.policy(),
-                                                    request.kind().type(),
-                                                    template));
-            if (placing.isPresent() && request.isDryRun() && isFromKubeFed(policy)) {
-                placings.remove(placing);
-            } else if (placing.isPresent()) {
-                placings.add(placing);
-            }
-        }
-        if (placings.isEmpty()
+        var scope = new OverrideScope(objects, rbac, request);
+        OverridePolicies policies = scope.overridePolicies(template.namespace());
+        if (!policies.rulesFor(template).hasRules()
                 || old.map(OverrideTarget::authoredFields)
                         .filter(OverrideTarget.authoredFields(template)::equals)
                         .isPresent()) {
             return List.of();
         }
         var trial = new OverrideTrial(request, template, List.of(), scope, copies);
-        for (Optional<Placing> placing : placings) {
+        for (Optional<Placing> placing : propagating(scope, request.kind(), template)) {
             trial.run(
                     request.kind(),
-                    new Subject(placing, others, template),
-                    old.map(before -> new Subject(placing, others, before)));
+                    new Subject(placing, policies, template),
+                    old.map(before -> new Subject(placing, policies, before)));
         }
         return trial.warnings();
-    }
-
-    /**
-     * KubeFed's admission tries finished copies in dry runs, which must not be overridden again.
-     */
-    private static boolean isFromKubeFed(Document policy) {
-        return policy.items("metadata", "ownerReferences").stream()
-                .anyMatch(owner ->
-                        ResourceType.groupOf(owner.path("apiVersion").asText())
-                                .equals(KubeFedNames.TYPES_GROUP));
     }
 }

@@ -12,8 +12,8 @@ import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ExpressionCostException;
 import dev.portolan.model.policy.OverridePolicies;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.PropagationAnnotations;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -32,39 +32,45 @@ import java.util.stream.Stream;
 final class OverrideScope {
     private final AdmissionCheck.ObjectLister objects;
     private final RbacAuthorizer rbac;
+    private final boolean isDryRun;
     private final Map<String, List<MemberCluster>> members = new HashMap<>();
     private final Map<Namespace, List<Placing>> policies = new HashMap<>();
     private final Map<Namespace, OverridePolicies> overridePolicies = new HashMap<>();
     private final Map<Namespace, SetMultimap<ResourceKey, String>> dependencies = new HashMap<>();
 
-    /** A placement policy, its author, and whether it places an object that it does not select. */
-    record Placing(PlacementPolicy policy, Optional<PolicyAuthor> author, boolean retains) {
+    /** A placement policy and its author. */
+    record Placing(PlacementPolicy policy, Optional<PolicyAuthor> author) {
         static Placing read(Document stored) {
             return new Placing(
-                    Overrides.readPolicy(stored)
-                            .orElseGet(() ->
-                                    stored.decodeCached(
-                                            PlacementPolicy.class, PlacementPolicy::read)),
-                    PolicyAuthor.of(stored),
-                    /* retains= */ false);
-        }
-
-        Overrides overridesFor(Document object) {
-            return (retains || selects(policy, object)
-                            ? Overrides.forPlaced(policy, object)
-                            : Overrides.forDependency(policy, object))
-                    .writtenBy(author);
+                    stored.decodeCached(PlacementPolicy.class, PlacementPolicy::read),
+                    PolicyAuthor.of(stored));
         }
     }
 
-    OverrideScope(AdmissionCheck.ObjectLister objects, RbacAuthorizer rbac) {
+    OverrideScope(
+            AdmissionCheck.ObjectLister objects, RbacAuthorizer rbac, ResourceRequest request) {
+        this.isDryRun = request.isDryRun();
         this.objects = objects;
         this.rbac = rbac;
     }
 
     OverridePolicies overridePolicies(Namespace namespace) {
         return overridePolicies.computeIfAbsent(
-                namespace, _ -> OverridePolicies.in(namespace, objects::list));
+                namespace, _ -> OverridePolicies.in(namespace, this::storedOverridePolicies));
+    }
+
+    /**
+     * KubeFed's admission tries finished copies in dry runs, which must not be overridden again.
+     */
+    private List<Document> storedOverridePolicies(ResourceType type, Namespace namespace) {
+        List<Document> stored = objects.list(type, namespace);
+        return isDryRun
+                ? stored.stream().filter(policy -> !isFromKubeFed(policy)).toList()
+                : stored;
+    }
+
+    private static boolean isFromKubeFed(Document policy) {
+        return policy.has("metadata", "annotations", PropagationAnnotations.TRANSLATED_FROM);
     }
 
     /**
@@ -127,8 +133,12 @@ final class OverrideScope {
 
     /** Returns true if the policy places the object, or an object that depends on it. */
     boolean propagates(PlacementPolicy policy, ResourceType type, Document object) {
-        return places(policy, object)
-                || retains(policy, object)
+        return places(policy, object) || follows(policy, type, object);
+    }
+
+    /** Returns true if the policy propagates the object without having to select it. */
+    boolean follows(PlacementPolicy policy, ResourceType type, Document object) {
+        return retains(policy, object)
                 || dependencyPolicies(object.namespace())
                         .containsEntry(
                                 new ResourceKey(type, object.namespace(), object.name()),
@@ -148,10 +158,6 @@ final class OverrideScope {
 
     private static boolean selects(PlacementPolicy policy, Document object) {
         return !policy.isFormer() && policy.selects(object);
-    }
-
-    Placing appliedTo(Document object, Placing placing) {
-        return new Placing(placing.policy(), placing.author(), retains(placing.policy(), object));
     }
 
     /** Returns true if the object is deselected, and stays under the policy's rules. */

@@ -10,6 +10,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.override.MemberVariables;
 import dev.portolan.model.override.OverrideTarget;
 import dev.portolan.model.policy.OverridePolicies;
+import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.OverrideResult;
 import dev.portolan.model.policy.OverrideRule;
 import dev.portolan.model.policy.Overrides;
@@ -55,15 +56,13 @@ final class OverrideTrial {
      *
      * @param placing empty if no policy propagates the object yet
      */
-    record Subject(Optional<Placing> placing, OverridePolicies others, Document object) {
+    record Subject(Optional<Placing> placing, OverridePolicies policies, Document object) {
         Optional<PlacementPolicy> policy() {
             return placing.map(Placing::policy);
         }
 
         Overrides overrides() {
-            return others.after(
-                    placing.map(found -> found.overridesFor(object)).orElse(Overrides.NONE),
-                    object);
+            return policies.rulesFor(object);
         }
     }
 
@@ -192,7 +191,7 @@ final class OverrideTrial {
         return Stream.of(own.writtenBy(Optional.of(caller)), own)
                 .map(Overrides::authors)
                 .distinct()
-                .map(authors -> new Overrides(overrides.rules(), false, authors));
+                .map(authors -> new Overrides(overrides.rules(), authors));
     }
 
     /** Returns empty for a member outside the policy, whose copy has never been tried. */
@@ -215,24 +214,20 @@ final class OverrideTrial {
     /** The write of a template shows all objects of a rule only if the rule selects it by name. */
     private void noteContainers(Subject subject, List<OverrideRule> rules, Document object) {
         if (isWritten(subject)) {
-            subject.policy()
-                    .ifPresent(policy ->
-                            containers.add(
-                                    policy.display(),
-                                    rules.stream()
-                                            .filter(rule ->
-                                                    selectsOneWorkload(policy, rule)
-                                                            && policy.spec()
-                                                                    .overrides()
-                                                                    .contains(rule))
-                                            .toList(),
-                                    object));
+            for (OverridePolicy policy : subject.policies().policies()) {
+                containers.add(
+                        policy.spec().overrides().stream()
+                                .filter(rule ->
+                                        selectsOneWorkload(policy, rule) && rules.contains(rule))
+                                .toList(),
+                        object);
+            }
         } else {
-            containers.add(display(written), ofWritten(rules), object);
+            containers.add(ofWritten(rules), object);
         }
     }
 
-    private static boolean selectsOneWorkload(PlacementPolicy policy, OverrideRule rule) {
+    private static boolean selectsOneWorkload(OverridePolicy policy, OverrideRule rule) {
         List<ResourceSelector> selectors =
                 rule.resourceSelectors().isEmpty()
                         ? policy.spec().resourceSelectors()
@@ -331,16 +326,7 @@ final class OverrideTrial {
     }
 
     private String message(Subject subject, OverrideResult.Failed failed) {
-        Optional<String> other =
-                isWritten(subject)
-                        ? subject.policy()
-                                .filter(policy ->
-                                        policy.spec().overrides().stream()
-                                                .anyMatch(
-                                                        rule -> rule.name().equals(failed.rule())))
-                                .map(PlacementPolicy::display)
-                        : Optional.of(display(subject.object()));
-        return other.map(name -> name + ": ").orElse("") + failed.message();
+        return (isWritten(subject) ? "" : display(subject.object()) + ": ") + failed.message();
     }
 
     private static String display(Document object) {

@@ -11,9 +11,9 @@ import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.model.patch.JsonMergePatch;
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.JsonMergePatch;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.PatchResult;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -16,21 +16,18 @@ import java.util.stream.Stream;
  * name is probably mistyped, but a later workload may have it. Not thread-safe.
  */
 final class UnmatchedContainers {
-    private record RuleName(String policy, String rule) {}
 
-    private final Map<RuleName, Set<String>> unmatched = new LinkedHashMap<>();
+    private final Map<String, Set<String>> unmatched = new LinkedHashMap<>();
 
     /** Records a template that the rules select, or a copy of it. */
-    void add(String policy, List<OverrideRule> rules, Document object) {
+    void add(List<OverrideRule> rules, Document object) {
         Set<String> present = OverrideTarget.containerNames(object);
         if (present.isEmpty()) {
             return;
         }
         for (OverrideRule rule : rules) {
             unmatched
-                    .computeIfAbsent(
-                            new RuleName(policy, rule.name()),
-                            _ -> new TreeSet<>(rule.namedContainers()))
+                    .computeIfAbsent(rule.name(), _ -> new TreeSet<>(rule.namedContainers()))
                     .removeAll(present);
         }
     }
@@ -41,8 +38,8 @@ final class UnmatchedContainers {
                         entry.getValue().stream().map(name -> warning(entry.getKey(), name)));
     }
 
-    private static String warning(RuleName name, String container) {
-        return "%s: override \"%s\" names the container \"%s\", which no selected object has"
-                .formatted(name.policy(), name.rule(), container);
+    private static String warning(String rule, String container) {
+        return "override \"%s\" names the container \"%s\", which no selected object has"
+                .formatted(rule, container);
     }
 }

@@ -8,7 +8,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
@@ -83,7 +82,7 @@ final class DryRunHandler {
         Map<ClusterName, ClusterReplicas> shares =
                 plan.clusters().stream()
                         .collect(Collectors.toMap(ClusterReplicas::cluster, share -> share));
-        Overrides overrides = Overrides.forPlaced(plan.policy(), template);
+
         readiness.keySet().retainAll(shares.keySet());
         MemberFanOut<List<String>> replies =
                 MemberFanOut.ask(
@@ -91,10 +90,7 @@ final class DryRunHandler {
                         TIMEOUT,
                         member ->
                                 dryRun.objections(
-                                        key,
-                                        template,
-                                        overrides,
-                                        Objects.requireNonNull(shares.get(member))));
+                                        key, template, Objects.requireNonNull(shares.get(member))));
         List<String> warnings = new ArrayList<>();
         replies.answers()
                 .forEach((member, objections) ->

@@ -3,9 +3,9 @@ package dev.portolan.api.schema.structural;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.CelProgram;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.CelProgram;
 
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import static dev.portolan.api.schema.structural.StructuralSchema.PRESERVE_UNKNO
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.CelException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.cel.ValueType;
+import dev.portolan.interpreters.cel.ValueType;
 
 import org.jspecify.annotations.Nullable;
 

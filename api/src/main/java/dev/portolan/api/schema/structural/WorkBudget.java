@@ -1,8 +1,8 @@
 package dev.portolan.api.schema.structural;
 
-import dev.portolan.model.cel.BoundedRegex;
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
+import dev.portolan.interpreters.cel.BoundedRegex;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
 
 /**
  * The work that one request may still cause. A schema and an object are each limited in size, but

@@ -1,15 +1,14 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: memberservices.portolan.dev}
+metadata: {name: memberservices.internal.portolan.dev}
 spec:
-  group: portolan.dev
+  group: internal.portolan.dev
   scope: Namespaced
   names:
     kind: MemberService
     plural: memberservices
     singular: memberservice
     shortNames: [ms]
-    categories: [portolan-internal]
   versions:
     - name: v1alpha1
       served: true

@@ -1,14 +1,13 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: removals.portolan.dev}
+metadata: {name: removals.internal.portolan.dev}
 spec:
-  group: portolan.dev
+  group: internal.portolan.dev
   scope: Cluster
   names:
     kind: Removal
     plural: removals
     singular: removal
-    categories: [portolan-internal]
   versions:
     - name: v1alpha1
       served: true

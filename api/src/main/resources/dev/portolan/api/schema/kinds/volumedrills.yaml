@@ -1,14 +1,13 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: volumedrills.portolan.dev}
+metadata: {name: volumedrills.internal.portolan.dev}
 spec:
-  group: portolan.dev
+  group: internal.portolan.dev
   scope: Namespaced
   names:
     kind: VolumeDrill
     plural: volumedrills
     singular: volumedrill
-    categories: [portolan-internal]
   versions:
     - name: v1alpha1
       served: true

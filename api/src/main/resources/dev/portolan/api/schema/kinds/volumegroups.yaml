@@ -1,15 +1,14 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: volumegroups.portolan.dev}
+metadata: {name: volumegroups.internal.portolan.dev}
 spec:
-  group: portolan.dev
+  group: internal.portolan.dev
   scope: Namespaced
   names:
     kind: VolumeGroup
     plural: volumegroups
     singular: volumegroup
     shortNames: [vg]
-    categories: [portolan-internal]
   versions:
     - name: v1alpha1
       served: true

@@ -17,7 +17,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.ApiTarget;
 import dev.portolan.api.ReferenceApiServer;
 import dev.portolan.api.TestApiServer;
-import dev.portolan.model.cel.ExpressionCases;
+import dev.portolan.interpreters.cel.ExpressionCases;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.RolloutHistory;
 

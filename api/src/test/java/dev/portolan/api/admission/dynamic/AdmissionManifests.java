@@ -11,8 +11,8 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.portolan.api.ApiTarget;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.model.patch.JsonMergePatch;
-import dev.portolan.model.patch.PatchResult;
+import dev.portolan.interpreters.patch.JsonMergePatch;
+import dev.portolan.interpreters.patch.PatchResult;
 import dev.portolan.model.resource.Json;
 
 import java.io.IOException;

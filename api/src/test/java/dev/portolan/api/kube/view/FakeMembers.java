@@ -72,7 +72,7 @@ final class FakeMembers implements MemberObjectSource {
                 this,
                 this::open,
                 _ -> new ResourceMetricsSource.MemberUsage(List.of(), podUsage, List.of()),
-                (_, _, _, _) -> List.of());
+                (_, _, _) -> List.of());
     }
 
     /** Stores a pod. An empty template makes it the member's own. */

@@ -117,9 +117,9 @@ final class Authorship {
     }
 
     /**
-     * * Returns the user who writes a policy that stems from a federated object and its preference:
+     * Returns the user who writes a policy that stems from a federated object and its preference:
      * the author who may use fewer members, so that neither borrows those of the other. Between
-     * equals it is the object's, whose overrides the policy carries.
+     * equals it is the object's.
      *
      * @throws ApiException 403 if each may use a member that the other may not
      */

@@ -119,6 +119,7 @@ final class FederatedSync {
             natives.writePlaced(
                     translation,
                     author,
+                    Authorship.placerOf(owner),
                     FederatedObject.preferenceOf(owner, context)
                             .map(preference ->
                                     Authorship.ofPolicy(

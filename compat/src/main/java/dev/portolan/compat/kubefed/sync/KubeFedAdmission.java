@@ -216,7 +216,8 @@ public final class KubeFedAdmission implements TranslationAdmission {
             } else {
                 natives.conflict(translation)
                         .ifPresentOrElse(
-                                warnings, () -> natives.writePlaced(translation, caller, placer));
+                                warnings,
+                                () -> natives.writePlaced(translation, caller, placer, placer));
             }
         } catch (ApiException e) {
             throw Refusals.at("spec", object, e);
@@ -238,17 +239,17 @@ public final class KubeFedAdmission implements TranslationAdmission {
         return translation;
     }
 
-    /** A preference scales its target and changes its policy, even if they are created later. */
+    /** A preference scales its target and changes its policies, even if they are created later. */
     private void requireRightsOnTarget(UserIdentity caller, Document preference) {
         ResourceType type =
                 preference.text("spec", "targetKind").equals("FederatedDeployment")
                         ? ResourceType.DEPLOYMENTS
                         : ResourceType.REPLICA_SETS;
         require(caller, "patch", new ResourceKey(type, preference.namespace(), preference.name()));
-        require(
-                caller,
-                "patch",
-                new ResourceKey(ResourceType.PLACEMENT_POLICIES, preference.namespace(), ""));
+        for (ResourceType policies :
+                List.of(ResourceType.PLACEMENT_POLICIES, ResourceType.OVERRIDE_POLICIES)) {
+            require(caller, "patch", new ResourceKey(policies, preference.namespace(), ""));
+        }
     }
 
     private void require(UserIdentity caller, String verb, ResourceKey key) {

@@ -1,6 +1,7 @@
 package dev.portolan.compat.kubefed.sync;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 
@@ -18,6 +19,7 @@ import dev.portolan.compat.kubefed.KubeFedCluster;
 import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
+import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -150,57 +152,98 @@ final class NativeObjects {
     }
 
     /**
-     * Creates or repairs a template and its policy. The policy comes first, so that no other policy
-     * places the template. If both change, propagation is suspended in between, because members
-     * must not get the new template with the old overrides.
+     * Creates or repairs a template and its policies. They come first, so that no other policy
+     * places the template. If the template and a policy change, propagation is suspended in
+     * between, because members must not get the new template with the old overrides.
+     *
+     * @param overrider the author of the override policy
+     * @param placer the author of the placement policy
      */
-    void writePlaced(Translation translation, UserIdentity author, UserIdentity policyAuthor) {
+    void writePlaced(
+            Translation translation,
+            UserIdentity author,
+            UserIdentity overrider,
+            UserIdentity placer) {
         Document policy = translation.policy().orElseThrow();
+        Optional<Document> overrides = translation.overrides();
         // Only a FederatedNamespace has no template.
-        if (translation.objects().size() == 1) {
-            put(policy, policyAuthor);
-            return;
-        }
-        Document template = translation.objects().getFirst();
+        Optional<Document> template =
+                translation.objects().stream()
+                        .filter(object ->
+                                !object.equals(policy) && !overrides.equals(Optional.of(object)))
+                        .findFirst();
         Optional<Document> before = stored(policy).map(StoredObject::content);
-        if (before.isEmpty()
-                || stored(template).isEmpty()
-                || !differs(template)
-                || !differs(policy)) {
-            put(policy, policyAuthor);
-            put(template, author);
+        boolean changesPolicies =
+                differs(policy)
+                        || overrides.map(this::differs).orElse(storedOverrides().isPresent());
+        // Overrides of the replica count are refused while the stored policy divides.
+        boolean stopsDividing =
+                before.filter(NativeObjects::isDivided).isPresent() && !isDivided(policy);
+        boolean changesBoth =
+                template.filter(object -> stored(object).isPresent() && differs(object)).isPresent()
+                        && changesPolicies;
+        if (before.isEmpty() || !(changesBoth || (stopsDividing && overrides.isPresent()))) {
+            putOverrides(overrides, overrider);
+            put(policy, placer);
+            template.ifPresent(object -> put(object, author));
             return;
         }
+        put(suspended(policy, before.get()), placer);
+        putOverrides(overrides.map(rules -> onlyReplicas(rules, stopsDividing)), overrider);
         // A total count under Duplicate would briefly reserve that total in every member.
-        boolean stopsDividing = isDivided(before.get()) && !isDivided(policy);
-        put(suspended(policy, stopsDividing ? before.get() : policy), policyAuthor);
-        put(template, author);
+        if (isDivided(policy)) {
+            put(suspended(policy, policy), placer);
+        }
+        template.ifPresent(object -> put(object, author));
+        put(suspended(policy, policy), placer);
         // In a dry run, the new overrides would meet the old template.
         if (!client.isDryRun()) {
-            put(policy, policyAuthor);
+            putOverrides(overrides, overrider);
+            put(policy, placer);
         }
+    }
+
+    private void putOverrides(Optional<Document> overrides, UserIdentity author) {
+        if (overrides.isPresent()) {
+            put(overrides.get(), author);
+        } else {
+            storedOverrides()
+                    .ifPresent(stale -> {
+                        var _ = client.delete(author, kindOf(stale.content()), stale);
+                    });
+        }
+    }
+
+    private Optional<StoredObject> storedOverrides() {
+        return context.stored(FederatedObject.overridesKey(owner))
+                .filter(stored -> Ownership.isOwner(owner, stored.content()));
     }
 
     private static boolean isDivided(Document policy) {
         return policy.text("spec", "replicas", "mode").equals("Divide");
     }
 
-    /** Keeps only the overrides of the replica count, which fit any template. */
     private static Document suspended(Document policy, Document rules) {
         ObjectNode spec = rules.at("spec").deepCopy();
         spec.withObject("/propagation").put("suspend", true);
-        for (JsonNode rule : spec.withArrayProperty("overrides")) {
+        return policy.edit(root -> root.set("spec", spec));
+    }
+
+    /**
+     * Keeps only the overrides of the replica count, which fit any template that is not divided.
+     */
+    private static Document onlyReplicas(Document overrides, boolean isDivided) {
+        ArrayNode rules = overrides.at("spec", "overrides").deepCopy();
+        for (JsonNode rule : rules) {
             ((ObjectNode) rule)
                     .retain("name", "clusters", "jsonPatch")
                     .withArrayProperty("jsonPatch")
                     .removeIf(
                             operation -> !operation.path("path").asText().equals("/spec/replicas"))
-                    .forEach(operation ->
-                            ((ObjectNode) operation)
-                                    .put("op", operation.has("value") ? "add" : "remove"));
+                    .forEach(operation -> ((ObjectNode) operation).put("op", "add"));
         }
-        spec.withArrayProperty("overrides").removeIf(rule -> !rule.at("/jsonPatch/0").has("value"));
-        return policy.edit(root -> root.set("spec", spec));
+        rules.removeIf(rule -> isDivided || !rule.at("/jsonPatch/0").has("value"));
+        return overrides.edit(root -> root.withObject("/spec").set("overrides", rules));
     }
 
     /** Returns the stored objects that belong to the owner, in the order of their deletion. */
@@ -212,9 +255,28 @@ final class NativeObjects {
                         : Stream.of(
                                 ResourceKey.of(ResourceType.MEMBER_CLUSTERS, owner.name()),
                                 KubeFedCluster.credentialsKey(owner));
-        return keys.flatMap(key -> context.stored(key).stream())
-                .filter(object -> Ownership.isOwner(owner, object.content()))
+        return Stream.concat(
+                        keys.flatMap(key -> context.stored(key).stream())
+                                .filter(object -> Ownership.isOwner(owner, object.content())),
+                        storedOverrides()
+                                .filter(overrides -> !outlivesOwner(overrides.content()))
+                                .stream())
                 .toList();
+    }
+
+    /**
+     * Returns true if the template stays without the owner, as a Namespace or an orphan does. Its
+     * override policy then stays too, or members would get the bare template.
+     */
+    private boolean outlivesOwner(Document overrides) {
+        return selectedKind(overrides)
+                .map(this::templateKey)
+                .flatMap(context::stored)
+                .map(StoredObject::content)
+                .filter(template ->
+                        !Ownership.isOwner(owner, template)
+                                && !ObjectFields.isTerminating(template))
+                .isPresent();
     }
 
     /** Returns the stored policy of a federated object. */
@@ -225,19 +287,21 @@ final class NativeObjects {
 
     /** Asks the policy first, because the FederatedTypeConfig may be gone. */
     private Optional<ResourceKey> templateKey() {
-        return policy().map(policy -> policy.content().at("spec", "resourceSelectors").path(0))
-                .flatMap(selector ->
-                        kinds.byKind(
-                                selector.path("apiVersion").asText(),
-                                selector.path("kind").asText()))
+        return policy().flatMap(policy -> selectedKind(policy.content()))
                 .or(() ->
                         FederatedType.of(owner.kind(), context)
                                 .flatMap(type -> kinds.byKind(type.apiVersion(), type.kind())))
-                .map(kind ->
-                        new ResourceKey(
-                                kind.type(),
-                                kind.namespaced() ? owner.namespace() : Namespace.NONE,
-                                owner.name()));
+                .map(this::templateKey);
+    }
+
+    private ResourceKey templateKey(ServedKind kind) {
+        return new ResourceKey(
+                kind.type(), kind.namespaced() ? owner.namespace() : Namespace.NONE, owner.name());
+    }
+
+    private Optional<ServedKind> selectedKind(Document policy) {
+        JsonNode selector = policy.at("spec", "resourceSelectors").path(0);
+        return kinds.byKind(selector.path("apiVersion").asText(), selector.path("kind").asText());
     }
 
     /** Makes the policy keep or delete the copies. Returns false if it does so already. */

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.protocol.ResponseJson;
+import dev.portolan.interpreters.patch.JsonEquality;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.CopyProblem;
 import dev.portolan.model.placement.Placement;

@@ -2,8 +2,8 @@ package dev.portolan.compat.kubefed.sync;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.interpreters.patch.JsonEquality;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.patch.JsonEquality;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.RolloutHistory;
 

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.compat.migrate.SourceField;
+import dev.portolan.interpreters.patch.JsonPatch;
+import dev.portolan.interpreters.patch.PatchException;
 import dev.portolan.model.override.ArgsOverride;
 import dev.portolan.model.override.EmbeddedOverride;
 import dev.portolan.model.override.MetadataOverride;
 import dev.portolan.model.override.PatchOperation;
-import dev.portolan.model.patch.JsonPatch;
-import dev.portolan.model.patch.PatchException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;

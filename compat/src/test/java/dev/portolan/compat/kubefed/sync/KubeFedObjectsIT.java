@@ -1,8 +1,11 @@
 package dev.portolan.compat.kubefed.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Map;
@@ -116,12 +119,69 @@ class KubeFedObjectsIT extends KubeFedFixture {
                         + override("{'path': '/data/n', 'value': 'w'}")
                         + "}}");
 
-        awaitField(POLICIES + "federatedconfigmap-a", "/spec/overrides/0/jsonPatch/0/value", "'w'");
+        String overrides = POLICIES.replace("placement", "override") + "federatedconfigmap-a";
+        awaitField(overrides, "/spec/overrides/0/jsonPatch/0/value", "'w'");
         assertThat(api.get(CONFIG_MAP).json().textMap("data")).isEqualTo(Map.of("n", "v"));
-        assertThat(
-                        api.get(POLICIES + "federatedconfigmap-a")
-                                .text("spec", "propagation", "suspend"))
-                .isNotEqualTo("true");
+        await().untilAsserted(() ->
+                assertThat(
+                                api.get(POLICIES + "federatedconfigmap-a")
+                                        .json()
+                                        .at("spec", "propagation", "suspend")
+                                        .asBoolean())
+                        .isFalse());
+
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                FEDERATED + "federatedconfigmaps/a",
+                "{'spec': {'overrides': null}}");
+        awaitCode(overrides, 404);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Background, 404", "Foreground, 404", "Orphan, 200"})
+    void theOverridesStayExactlyAsLongAsTheirTemplate(String cascade, int code) {
+        api.expect(
+                201,
+                "root",
+                "POST",
+                FEDERATED + "federatedconfigmaps",
+                federated("a", DATA + override("{'path': '/data/k', 'value': 'w'}")));
+        awaitCode(CONFIG_MAP, 200);
+        String overrides = POLICIES.replace("placement", "override") + "federatedconfigmap-a";
+        assertThat(api.get(overrides).json().has("metadata", "ownerReferences"))
+                .as("the garbage collector knows no order")
+                .isFalse();
+
+        api.expect(
+                200,
+                "root",
+                "DELETE",
+                FEDERATED + "federatedconfigmaps/a",
+                "{'propagationPolicy': '" + cascade + "'}");
+
+        awaitCode(FEDERATED + "federatedconfigmaps/a", 404);
+        awaitCode(CONFIG_MAP, code);
+        assertThat(api.get(overrides).code()).isEqualTo(code);
+    }
+
+    @Test
+    void theMembersKeepTheLabelsOfANamespaceThatIsNoLongerFederated() {
+        String path = FEDERATED + "federatednamespaces/default";
+        String overrides = PORTOLAN + "clusteroverridepolicies/federatednamespace-default";
+        api.expect(
+                200,
+                "root",
+                "PATCH",
+                path,
+                "{'spec': {'template': {'metadata': {'labels': {'a': 'b'}}}}}");
+        awaitCode(overrides, 200);
+
+        api.expect(200, "root", "DELETE", path, "");
+
+        awaitCode(path, 404);
+        assertThat(api.get(overrides).code()).isEqualTo(200);
     }
 
     @Test

@@ -142,7 +142,7 @@ public final class QuotaEnforcer {
 
     private boolean isClusterScopedCustomObject(ResourceKey key) {
         return key.namespace().isNone()
-                && !key.type().group().equals(ResourceType.PORTOLAN_GROUP)
+                && !ResourceType.isPortolanGroup(key.type().group())
                 && states.get().get(CustomKind.definitionKey(key.type())).isPresent();
     }
 

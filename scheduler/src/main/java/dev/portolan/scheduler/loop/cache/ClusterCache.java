@@ -379,18 +379,13 @@ public final class ClusterCache {
         return objects.subMap(bound.apply("#"), bound.apply("#~")).values().stream();
     }
 
-    public OverridePolicies overridePolicies(Namespace namespace) {
-        return OverridePolicies.in(namespace, this::list);
+    /** Returns the override rules that select a template. */
+    public Overrides overridesOf(Document template) {
+        return overridePolicies(template.namespace()).rulesFor(template);
     }
 
-    /** Returns the rules for a template; none unless a policy places it. */
-    public Overrides overridesOf(Document template) {
-        OverridePolicies others = overridePolicies(template.namespace());
-        return others.isEmpty() && !matcher().hasOverrides(template.namespace())
-                ? Overrides.NONE
-                : policyFor(template)
-                        .map(policy -> others.forPlaced(policy, template))
-                        .orElse(Overrides.NONE);
+    public OverridePolicies overridePolicies(Namespace namespace) {
+        return OverridePolicies.in(namespace, this::list);
     }
 
     public PolicyMatcher matcher() {

@@ -1,8 +1,6 @@
 package dev.portolan.scheduler.loop.policy;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.MultimapBuilder;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 
 import dev.portolan.model.policy.PlacementPolicy;
@@ -27,26 +25,17 @@ public final class PolicyMatcher {
     /** Filled on demand, which is at a namespace's turn in the fair queue. */
     private final Map<Namespace, Long> expressionCosts = new HashMap<>();
 
-    private final Multiset<Namespace> withOverrides = HashMultiset.create();
-
     /** Adds a policy whose earlier version, if any, has been removed. */
     public void add(PlacementPolicy policy) {
 
         byNamespace.put(policy.namespace(), policy);
         expressionCosts.remove(policy.namespace());
-        withOverrides.add(policy.namespace(), policy.spec().overrides().size());
     }
 
     public void remove(PlacementPolicy policy) {
 
         byNamespace.remove(policy.namespace(), policy);
         expressionCosts.remove(policy.namespace());
-        withOverrides.remove(policy.namespace(), policy.spec().overrides().size());
-    }
-
-    /** Returns true if a policy that may select the namespace's objects has overrides. */
-    public boolean hasOverrides(Namespace namespace) {
-        return withOverrides.contains(namespace) || withOverrides.contains(Namespace.NONE);
     }
 
     public Optional<PlacementPolicy> match(Document object) {

@@ -141,19 +141,7 @@ public final class WorkQueue {
                 trackLabelChange(event);
             }
             case DEPENDENTS -> addWithDependents(event.object());
-            case PLACEMENT -> {
-                // A deselection is committed without a decision.
-                if (!inFlight.matchesStored(key, cache.placement(key))
-                        || cache.placement(key).filter(Placement::lostItsPolicy).isPresent()) {
-                    queue.add(key);
-                }
-                if (WatchEventClassifier.differs(event, "spec", "clusters")) {
-                    track(new AffinityChange(key, workloads.labels(key)));
-                }
-                if (WatchEventClassifier.mayFreeCapacity(event)) {
-                    onCapacityFreed();
-                }
-            }
+            case PLACEMENT -> onPlacementChanged(event);
             case APPLICATION ->
                     placementProtectedBy(key)
                             .ifPresentOrElse(queue::add, () -> addNamespace(key.namespace()));
@@ -178,18 +166,7 @@ public final class WorkQueue {
                                 || mayLackCapacity(placement.key()));
             }
             case CAPACITY_GAINED -> onCapacityGained(event);
-            case CLUSTER_CHANGED -> {
-                // The reservation must follow a patch that starts or stops applying to the member.
-                boolean isRelabelled =
-                        WatchEventClassifier.differs(event, "metadata", "labels")
-                                || WatchEventClassifier.differs(event, "spec");
-                addUnlessExempt();
-                if (isRelabelled) {
-                    workloads.placementKeys().stream()
-                            .filter(workloads::mayBePatched)
-                            .forEach(queue::add);
-                }
-            }
+            case CLUSTER_CHANGED -> onClusterChanged(event);
             case OVERRIDDEN ->
                     Stream.concat(event.previous().stream(), Stream.of(event.object()))
                             .flatMap(version -> OverridePolicy.tryRead(version.content()).stream())
@@ -198,6 +175,30 @@ public final class WorkQueue {
             case EVERYTHING -> addEverything();
         }
         return scope;
+    }
+
+    private void onPlacementChanged(WatchEvent event) {
+        ResourceKey key = event.object().key();
+        // A deselection is committed without a decision.
+        if (!inFlight.matchesStored(key, cache.placement(key))
+                || cache.placement(key).filter(Placement::lostItsPolicy).isPresent()) {
+            queue.add(key);
+        }
+        if (WatchEventClassifier.differs(event, "spec", "clusters")) {
+            track(new AffinityChange(key, workloads.labels(key)));
+        }
+        if (WatchEventClassifier.mayFreeCapacity(event)) {
+            onCapacityFreed();
+        }
+    }
+
+    private void onClusterChanged(WatchEvent event) {
+        addUnlessExempt();
+        // The reservation must follow a patch that starts or stops applying to the member.
+        if (WatchEventClassifier.differs(event, "metadata", "labels")
+                || WatchEventClassifier.differs(event, "spec")) {
+            workloads.placementKeys().stream().filter(workloads::mayBePatched).forEach(queue::add);
+        }
     }
 
     private void onCapacityGained(WatchEvent event) {

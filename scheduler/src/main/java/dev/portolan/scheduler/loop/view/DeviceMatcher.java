@@ -4,9 +4,9 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Ints;
 
-import dev.portolan.model.cel.CelBudget;
-import dev.portolan.model.cel.CelException;
-import dev.portolan.model.cel.DeviceSelector;
+import dev.portolan.interpreters.cel.CelBudget;
+import dev.portolan.interpreters.cel.CelException;
+import dev.portolan.interpreters.cel.DeviceSelector;
 import dev.portolan.model.cluster.DeviceCatalog;
 import dev.portolan.model.cluster.DeviceCatalog.DeviceClass;
 import dev.portolan.model.cluster.DeviceCatalog.Driver;

@@ -238,16 +238,14 @@ public final class SchedulingView {
     /** Returns empty unless the workload has pods and overrides select it. */
     private Optional<OverriddenWorkload> overridden(
             Supplier<Optional<Document>> templates, Workload workload, PlacementPolicy policy) {
-        OverridePolicies others = cache.overridePolicies(workload.ref().namespace());
-        if ((policy.spec().overrides().isEmpty() && others.isEmpty())
-                || workload.request().pods() == 0) {
+        OverridePolicies policies = cache.overridePolicies(workload.ref().namespace());
+        if (policies.isEmpty() || workload.request().pods() == 0) {
             return Optional.empty();
         }
         refresh();
         Document template = templates.get().orElse(null);
         List<MemberCluster> members = fleet.members();
-        Overrides overrides =
-                template == null ? Overrides.NONE : others.forPlaced(policy, template);
+        Overrides overrides = template == null ? Overrides.NONE : policies.rulesFor(template);
         if (template == null || !overrides.hasRules()) {
             lastOverridden = Optional.empty();
         } else if (lastOverridden.isEmpty()

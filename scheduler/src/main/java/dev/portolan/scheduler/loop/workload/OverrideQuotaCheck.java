@@ -4,10 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.QuotaGrowth;
-import dev.portolan.model.policy.FormerPolicy;
 import dev.portolan.model.policy.OverridePolicies;
 import dev.portolan.model.policy.OverridePolicy;
-import dev.portolan.model.policy.Overrides;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -29,10 +27,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Rejects a write to a PlacementPolicy, an OverridePolicy or a template if, with the overrides that
- * then apply, the running pods of the namespace would grow beyond a PlacementQuota. The scheduler
- * holds back new replicas, but never stops running ones for a quota. Reads this node's state; for
- * one write.
+ * Rejects a write to an OverridePolicy or a template if, with the overrides that then apply, the
+ * running pods of the namespace would grow beyond a PlacementQuota. The scheduler holds back new
+ * replicas, but never stops running ones for a quota. Reads this node's state; for one write.
  */
 final class OverrideQuotaCheck {
     private final ResourceStore store;
@@ -63,28 +60,17 @@ final class OverrideQuotaCheck {
         if (quotas.isEmpty()) {
             return;
         }
-        boolean isPolicy = type.equals(ResourceType.PLACEMENT_POLICIES);
-        List<Document> stored = PlacementPolicy.inReachOf(namespace, store::localContents).toList();
+
         List<Document> placements = store.localContents(ResourceType.PLACEMENTS, namespace);
         Optional<OverridePolicy> overriding =
                 OverridePolicy.isType(type) ? OverridePolicy.tryRead(written) : Optional.empty();
         OverridePolicies before = OverridePolicies.in(namespace, store);
         overridePolicies = overriding.map(before::with).orElse(before);
         if (overridePolicies.isEmpty()
-                && Stream.concat(stored.stream(), Stream.of(written))
-                        .allMatch(policy -> policy.at("spec", "overrides").isEmpty())
                 && placements.stream().noneMatch(OverrideQuotaCheck::hasOwnRequests)) {
             return;
         }
-        stored.stream()
-                .filter(policy ->
-                        !isPolicy
-                                || policy.namespace().isNone()
-                                || !policy.name().equals(written.name()))
-                .forEach(this::addPolicy);
-        if (isPolicy) {
-            addPolicy(written);
-        }
+        PlacementPolicy.inReachOf(namespace, store::localContents).forEach(this::addPolicy);
         policies.sort(PlacementPolicy.PRECEDENCE);
         store.localContents(ResourceType.MEMBER_CLUSTERS, Namespace.NONE).stream()
                 .map(MemberCluster::read)
@@ -93,12 +79,8 @@ final class OverrideQuotaCheck {
         for (Document document : placements) {
             Placement placement = Placement.read(document);
             Optional<Document> template =
-                    isPolicy || overriding.isPresent()
-                            ? templateOf(placement)
-                                    .filter(object ->
-                                            isPolicy
-                                                    ? isAffectedBy(written, placement, object)
-                                                    : hasOtherRules(before, object))
+                    overriding.isPresent()
+                            ? templateOf(placement).filter(object -> hasOtherRules(before, object))
                             : Optional.of(written)
                                     .filter(object ->
                                             WorkloadRef.of(object).equals(placement.workload()));
@@ -117,24 +99,13 @@ final class OverrideQuotaCheck {
                 .anyMatch(share -> share.hasNonNull("request"));
     }
 
-    private static boolean isAffectedBy(Document policy, Placement placement, Document template) {
-        PlacementPolicy decoded = decode(policy);
-        return placement.policyKey().map(FormerPolicy::originOf).equals(Optional.of(decoded.key()))
-                || decoded.selects(template);
-    }
-
     private boolean hasOtherRules(OverridePolicies before, Document template) {
-        return !before.after(Overrides.NONE, template)
-                .equals(overridePolicies.after(Overrides.NONE, template));
-    }
-
-    private static PlacementPolicy decode(Document policy) {
-        return policy.decodeCached(PlacementPolicy.class, PlacementPolicy::read);
+        return !before.rulesFor(template).equals(overridePolicies.rulesFor(template));
     }
 
     private void addPolicy(Document policy) {
         try {
-            policies.add(decode(policy));
+            policies.add(policy.decodeCached(PlacementPolicy.class, PlacementPolicy::read));
         } catch (DocumentException e) {
             // An unreadable policy selects nothing, and the scheduler reports it.
         }
@@ -173,7 +144,7 @@ final class OverrideQuotaCheck {
                 .filter(policy ->
                         isOverridden
                                 || overridePolicies
-                                        .forPlaced(policy, template)
+                                        .rulesFor(template)
                                         .mayChangeScheduling(template))
                 .map(policy ->
                         new OverrideEvaluator(
@@ -181,7 +152,7 @@ final class OverrideQuotaCheck {
                                 template,
                                 reader.read(template),
                                 policy,
-                                overridePolicies.forPlaced(policy, template)));
+                                overridePolicies.rulesFor(template)));
     }
 
     private Optional<PlacementPolicy> lastPolicy(ResourceKey named, Document template) {

@@ -47,8 +47,7 @@ public final class WorkloadAdmissionCheck {
             checkNameIsFree(
                     new ResourceKey(type, object.namespace(), object.name()), object.kind());
         }
-        if (type.equals(ResourceType.PLACEMENT_POLICIES)
-                || type.equals(ResourceType.OVERRIDE_POLICIES)) {
+        if (type.equals(ResourceType.OVERRIDE_POLICIES)) {
             if (old.filter(before -> before.at("spec").equals(object.at("spec"))).isEmpty()) {
                 checkOverrides(type, object);
             }

@@ -7,8 +7,7 @@ import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.policy.Overrides;
-import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.workload.Workload;
 
@@ -33,7 +32,7 @@ final class OverrideEvaluatorTest {
 
     @Test
     void membersWithEqualCopiesShareOneEvaluation() {
-        PlacementPolicy policy = patching("'value': 2");
+        PolicyFixture policy = patching("'value': 2");
         OverrideEvaluator evaluator = evaluator(policy);
 
         assertThat(evaluator.applyTo(MEMBERS).overridden().values())
@@ -41,14 +40,12 @@ final class OverrideEvaluatorTest {
                 .allMatch(demand -> demand.replicas() == 2);
         assertThat(evaluator.spentBytes())
                 .isLessThan(2 << 20)
-                .isEqualTo(
-                        OverrideEvaluator.estimateBytes(
-                                LARGE, Overrides.forPlaced(policy, LARGE), 200));
+                .isEqualTo(OverrideEvaluator.estimateBytes(LARGE, policy.overridesFor(LARGE), 200));
     }
 
     @Test
     void membersBeyondTheBudgetFailAndTheTenantPaysForAllOfIt() {
-        PlacementPolicy policy = patching("'valueExpression': 'size(cluster.name)'");
+        PolicyFixture policy = patching("'valueExpression': 'size(cluster.name)'");
 
         Workload workload = evaluator(policy).applyTo(MEMBERS);
 
@@ -56,35 +53,35 @@ final class OverrideEvaluatorTest {
                 .filteredOn(demand -> demand.failure().isEmpty())
                 .hasSizeBetween(50, 64);
         assertThat(workload.demandOn(MEMBERS.getLast().name()).failure().orElseThrow())
-                .startsWith("override \"count\" fails for member c199: the scheduler cannot count");
-        assertThat(OverrideEvaluator.estimateBytes(LARGE, Overrides.forPlaced(policy, LARGE), 200))
+                .startsWith(
+                        "override \"OverridePolicy/p/count\" fails for member c199: the scheduler"
+                                + " cannot count");
+        assertThat(OverrideEvaluator.estimateBytes(LARGE, policy.overridesFor(LARGE), 200))
                 .isEqualTo(OverrideEvaluator.MAX_BYTES);
     }
 
     @Test
     void theBudgetDoesNotFailOverridesThatLeaveTheDemandAlone() {
-        PlacementPolicy policy =
+        PolicyFixture policy =
                 aPolicy("p")
                         .withOverride(
                                 "{'name': 'env', 'env': [{'name': 'A', 'valueExpression':"
-                                        + " 'cluster.name'}]}")
-                        .build();
+                                        + " 'cluster.name'}]}");
 
         assertThat(evaluator(policy).applyTo(MEMBERS).overridden()).isEmpty();
     }
 
-    private static PlacementPolicy patching(String value) {
+    private static PolicyFixture patching(String value) {
         return aPolicy("p")
                 .withOverride(
                         "{'name': 'count', 'jsonPatch': [{'op': 'replace', 'path':"
                                 + " '/spec/replicas', "
                                 + value
-                                + "}]}")
-                .build();
+                                + "}]}");
     }
 
-    private static OverrideEvaluator evaluator(PlacementPolicy policy) {
+    private static OverrideEvaluator evaluator(PolicyFixture policy) {
         return new OverrideEvaluator(
-                READER, LARGE, READER.read(LARGE), policy, Overrides.forPlaced(policy, LARGE));
+                READER, LARGE, READER.read(LARGE), policy.build(), policy.overridesFor(LARGE));
     }
 }

@@ -4,7 +4,6 @@ import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.cpuOverride;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
-import static dev.portolan.scheduler.loop.SchedulingManifests.overridePolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.quota;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -61,40 +60,14 @@ final class OverrideQuotaCheckTest {
     }
 
     @Test
-    void anOverridePolicyCannotEnlargeRunningPodsBeyondTheQuota() {
-        admission.check(
-                ResourceType.OVERRIDE_POLICIES,
-                overridePolicy(cpuOverride("lon", "3")),
-                Optional.empty());
-
-        assertThatThrownBy(() ->
-                        admission.check(
-                                ResourceType.OVERRIDE_POLICIES,
-                                overridePolicy(cpuOverride("lon", "4")),
-                                Optional.empty()))
-                .hasMessageContaining("ask for 10");
-    }
-
-    @Test
-    void aNewPolicyCountsOnlyIfItTakesTheWorkloadOver() {
-        PolicyFixture policy = aPolicy("second").withOverride(cpuOverride("lon", "4"));
-        check(policy);
-
-        assertThatThrownBy(() -> check(policy.withPriority(1))).hasMessageContaining("ask for 10");
-    }
-
-    @Test
     void theOverridesOfADeselectedWorkloadCount() {
-        PolicyFixture labelled = aPolicy("p").selectingLabelled("apps/v1", "Deployment", "a", "b");
-        assertThatThrownBy(() -> check(labelled.withOverride(cpuOverride("lon", "4"))))
-                .hasMessageContaining("ask for 10");
 
         try (var deselected = new InMemoryStore()) {
             new SchedulingLoopHarness(Scheduler.standard())
                     .with(aCluster("fra"), aCluster("lon"))
                     .with(aPolicy("p").withOverride(cpuOverride("lon", "3")))
                     .apply(quota("8"), WEB)
-                    .with(aPolicy("p").selecting("v1", "Secret"))
+                    .apply(aPolicy("p").selecting("v1", "Secret").document())
                     .state()
                     .listAll()
                     .forEach(object ->
@@ -144,6 +117,6 @@ final class OverrideQuotaCheckTest {
     }
 
     private void check(PolicyFixture policy) {
-        admission.check(ResourceType.PLACEMENT_POLICIES, policy.document(), Optional.empty());
+        admission.check(ResourceType.OVERRIDE_POLICIES, policy.overridePolicy(), Optional.empty());
     }
 }

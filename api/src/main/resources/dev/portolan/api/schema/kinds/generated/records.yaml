@@ -687,7 +687,7 @@ dev.portolan.NamespacedOverridePolicySpec:
   properties:
     resourceSelectors: {"type":"array","items":{"$ref":"dev.portolan.ResourceSelector"},"description":"The objects to change, whether a policy places them or they follow a workload. The entries are as in a placement policy of the same scope."}
     priority: {"type":"integer","format":"int32","default":0,"description":"The order among override policies. The highest priority applies last, and so wins. On a tie, cluster-wide policies come after namespaced ones, and then the order is by name."}
-    overrides: {"type":"array","items":{"$ref":"dev.portolan.OverrideRule"},"description":"The rules, which apply in list order, after those of the placement policy."}
+    overrides: {"type":"array","items":{"$ref":"dev.portolan.OverrideRule"},"description":"The rules, which apply in list order, so a later rule wins."}
   description: "The objects that a policy changes, and its rules."
 dev.portolan.NodeGroup:
   type: "object"
@@ -738,7 +738,7 @@ dev.portolan.OverridePolicySpec:
     resourceSelectors: {"type":"array","items":{"$ref":"dev.portolan.ResourceSelector"},"description":"The objects to change, whether a policy places them or they follow a workload. The entries are as in a placement policy of the same scope."}
     excludeNamespaces: {"type":"array","items":{"type":"string","pattern":"^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"},"description":"The names of the namespaces whose objects do not change."}
     priority: {"type":"integer","format":"int32","default":0,"description":"The order among override policies. The highest priority applies last, and so wins. On a tie, cluster-wide policies come after namespaced ones, and then the order is by name."}
-    overrides: {"type":"array","items":{"$ref":"dev.portolan.OverrideRule"},"description":"The rules, which apply in list order, after those of the placement policy."}
+    overrides: {"type":"array","items":{"$ref":"dev.portolan.OverrideRule"},"description":"The rules, which apply in list order, so a later rule wins."}
   description: "The objects that a policy changes, and its rules."
 dev.portolan.OverrideRule:
   type: "object"
@@ -746,7 +746,7 @@ dev.portolan.OverrideRule:
   properties:
     name: {"type":"string","maxLength":253,"minLength":1,"description":"The rule's name, unique in the policy. Conditions and errors refer to it."}
     clusters: {"$ref":"dev.portolan.ClusterAffinity","description":"The members whose copies change. Defaults to all."}
-    resourceSelectors: {"type":"array","items":{"type":"object","properties":{"apiVersion":{"type":"string","description":"The API group and version, such as apps/v1."},"kind":{"type":"string","description":"The kind, such as Deployment."},"name":{"type":"string","description":"The name of a single object. Omit it to select all objects that match the other fields."},"labelSelector":{"$ref":"dev.portolan.LabelSelector","description":"A selector over the labels of the objects."},"namespace":{"type":"string","maxLength":63,"minLength":1,"description":"The namespace of the objects. Defaults to all that the policy reaches."},"helmRelease":{"type":"string","maxLength":53,"minLength":1,"description":"The name of the Helm release to which the objects belong. Set namespace to that of the release."}},"description":"A selector of the objects to which a placement policy applies.","required":["apiVersion","kind"]},"description":"The objects to change, among those that the policy selects and, in a placement policy, their dependencies, such as ConfigMaps. Defaults to the objects that the policy selects."}
+    resourceSelectors: {"type":"array","items":{"type":"object","properties":{"apiVersion":{"type":"string","description":"The API group and version, such as apps/v1."},"kind":{"type":"string","description":"The kind, such as Deployment."},"name":{"type":"string","description":"The name of a single object. Omit it to select all objects that match the other fields."},"labelSelector":{"$ref":"dev.portolan.LabelSelector","description":"A selector over the labels of the objects."},"namespace":{"type":"string","maxLength":63,"minLength":1,"description":"The namespace of the objects. Defaults to all that the policy reaches."},"helmRelease":{"type":"string","maxLength":53,"minLength":1,"description":"The name of the Helm release to which the objects belong. Set namespace to that of the release."}},"description":"A selector of the objects to which a placement policy applies.","required":["apiVersion","kind"]},"description":"The objects to change, among those that the policy selects. Defaults to all of them."}
     images: {"type":"array","items":{"$ref":"dev.portolan.ImageOverride"},"description":"Changes to the parts of container images. An empty string removes the registry, tag or digest."}
     env: {"type":"array","items":{"$ref":"dev.portolan.EnvOverride"},"description":"Changes to environment variables. Each entry has one of value, valueExpression, valueFrom and remove."}
     args: {"type":"array","items":{"$ref":"dev.portolan.ArgsOverride"},"description":"Changes to the arguments of containers."}
@@ -754,7 +754,7 @@ dev.portolan.OverrideRule:
     annotations: {"$ref":"dev.portolan.MetadataOverride","description":"Changes to the annotations of the object, not of its pods."}
     embedded: {"type":"array","items":{"$ref":"dev.portolan.EmbeddedOverride"},"description":"Patches of YAML or JSON documents in strings, such as the files of a ConfigMap or Secret."}
     jsonPatch: {"type":"array","items":{"$ref":"dev.portolan.PatchOperation"},"description":"A JSON patch (RFC 6902) of the object as it was written, without defaults. Of the metadata, it can change only labels and annotations."}
-  description: "One entry of a policy's overrides: changes to the copies of some objects in some members. They apply in this order: images, env, args, labels, annotations, embedded, jsonPatch."
+  description: "One rule of an override policy: changes to the copies of some objects in some members. They apply in this order: images, env, args, labels, annotations, embedded, jsonPatch."
 dev.portolan.PatchOperation:
   type: "object"
   required: ["op","path"]
@@ -839,7 +839,6 @@ dev.portolan.PlacementPolicySpec:
     plugins: {"type":"array","items":{"$ref":"dev.portolan.PluginRule"},"x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["name"],"description":"The PlacementPlugins to call before a workload is scheduled."}
     failover: {"$ref":"dev.portolan.FailoverRule","description":"The conditions under which replicas leave a member that is lost, or in which none of them is ready. Replicas that their volumes pin stay."}
     volumeAffinity: {"type":"string","enum":["Required","StartWithoutData"],"default":"Required","description":"Required keeps replicas in the cluster that holds their persistent volumes, even if it is lost or drained. StartWithoutData lets them start elsewhere without their data."}
-    overrides: {"type":"array","items":{"$ref":"dev.portolan.OverrideRule"},"description":"Changes to the copies in some members. The rules apply in list order, so a later rule wins."}
     evictUnmatched: {"type":"boolean","description":"If true, copies leave a cluster that clusterAffinity no longer allows even if they fit nowhere else. Replicas that their volumes pin still stay."}
     rollout: {"$ref":"dev.portolan.RolloutRule","description":"Stages each change of a Deployment, StatefulSet or DaemonSet, of its ConfigMaps and Secrets, and of the overrides. A failed wave is rolled back."}
     propagation: {"$ref":"dev.portolan.PropagationRule","description":"Whether and how the selected objects are written to the clusters."}
@@ -1131,7 +1130,7 @@ dev.portolan.Removal:
     onDelete: {"type":"string","enum":["Delete","Keep"],"description":"The setting that the deleted template or policy had. It counts while a Placement names the object."}
     keptFor: {"type":"object","additionalProperties":{"$ref":"dev.portolan.TemplateRef"},"description":"The members whose copy is released instead of deleted, each with the object that had onDelete: Keep."}
     podsIn: {"type":"array","items":{"$ref":"dev.portolan.ClusterName"},"description":"The members that may still run pods of a deleted workload of this name. A Job or a writer to volumes that takes the name waits for them."}
-  description: "The recorded causes for deleting the copies of one template (portolan.dev/v1alpha1 Removal). The state machine writes it in the same log entry as the change that is the cause. It stays until every member has acted on it, or has left."
+  description: "The recorded causes for deleting the copies of one template (internal.portolan.dev/v1alpha1 Removal). The state machine writes it in the same log entry as the change that is the cause. It stays until every member has acted on it, or has left."
 dev.portolan.RemovalCause:
   type: "object"
   required: ["reason","source"]

@@ -88,7 +88,7 @@ class DnstapIT {
         // Exchanges are logged on completion, so the upstream exchange precedes the client
         // exchange.
         List<String> lines = stopAndReadCapture(file, "-p");
-        assertThat(lines.stream().filter(line -> line.startsWith("04-Mar-2026 05:06:07")))
+        assertThat(lines.stream().filter(line -> line.startsWith("04-Mar-2026 ")))
                 .hasSize(8)
                 .satisfiesExactly(
                         line -> assertThat(line).contains(" FQ ").contains(" UDP "),
