@@ -1732,10 +1732,10 @@ dev.portolan.WorkloadVersion:
     number: {"type":"integer","format":"int32","description":"The number of the version."}
     template: {"$ref":"dev.portolan.Revision","description":"The snapshot of the workload."}
     configuration: {"type":"array","items":{"$ref":"dev.portolan.WorkloadVersionConfiguration"},"description":"The ConfigMaps and Secrets that the pods name."}
-    overrides: {"type":"string","description":"The snapshot of the policy's overrides."}
+    overrides: {"type":"string","description":"The snapshot of the override rules."}
     configurationVersion: {"type":"integer","format":"int32","description":"The last version whose configuration needed new pods."}
     dependencies: {"type":"array","items":{"$ref":"dev.portolan.PlacementDependency"},"description":"The other objects that the version needs, which are not staged."}
-  description: "One version of a staged workload: its template, the ConfigMaps and Secrets that its pods name, and its policy's overrides. Each is kept in a RolloutSnapshot."
+  description: "One version of a staged workload: its template, the ConfigMaps and Secrets that its pods name, and their overrides. Each is kept in a RolloutSnapshot."
 dev.portolan.WorkloadVersionConfiguration:
   type: "object"
   required: ["plural","name","snapshot"]
