@@ -8,12 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian
- * fields. Any change needs a new version of the peer protocol, too; a node responds to an unknown
- * version with {@link ErrorResponse}.
+ * The wire protocol for snapshot downloads. A message is a tag and big-endian fields. It has no
+ * version of its own: any change needs a new version of the Raft protocol, which each connection
+ * between control nodes negotiates.
  */
 final class SnapshotMessages {
-    private static final byte FORMAT = 1;
     private static final byte MANIFEST_REQUEST = 1;
     private static final byte CHUNK_REQUEST = 2;
     private static final byte MANIFEST_RESPONSE = 3;
@@ -71,11 +70,6 @@ final class SnapshotMessages {
     static Message decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
-            byte format = in.get();
-            if (format != FORMAT) {
-                throw new SnapshotException(
-                        "snapshot message has format " + format + ", this version reads " + FORMAT);
-            }
             byte tag = in.get();
             return switch (tag) {
                 case MANIFEST_REQUEST -> new ManifestRequest(new LogIndex(in.getLong()));
@@ -113,7 +107,7 @@ final class SnapshotMessages {
     }
 
     private static ByteBuffer buffer(byte tag, int length) {
-        return ByteBuffer.allocate(2 + length).put(FORMAT).put(tag);
+        return ByteBuffer.allocate(1 + length).put(tag);
     }
 
     private static byte[] remainingBytes(ByteBuffer in) {

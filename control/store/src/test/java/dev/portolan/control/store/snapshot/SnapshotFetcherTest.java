@@ -60,8 +60,8 @@ class SnapshotFetcherTest {
                         "b",
                         request -> {
                             byte[] response = server.handle(request);
-                            if (response.length == 18) {
-                                response[17] ^= 1;
+                            if (response.length == 17) {
+                                response[16] ^= 1;
                             }
                             return response;
                         });
@@ -85,16 +85,16 @@ class SnapshotFetcherTest {
     }
 
     @Test
-    void wireFormatIsStableAndRejectsUnknownVersions() {
+    void wireFormatIsStableAndRejectsUnknownMessages() {
         assertThat(hex(new SnapshotMessages.ManifestRequest(INDEX_5)))
-                .isEqualTo("01010000000000000005");
+                .isEqualTo("010000000000000005");
         assertThat(hex(new SnapshotMessages.ChunkRequest(INDEX_5, 7)))
-                .isEqualTo("0102000000000000000500000007");
-        assertThat(hex(new SnapshotMessages.NotFoundResponse())).isEqualTo("0104");
-        assertThat(hex(new SnapshotMessages.ErrorResponse("no"))).isEqualTo("01066e6f");
-        assertThatThrownBy(() -> SnapshotMessages.decode(new byte[] {2, 1}))
+                .isEqualTo("02000000000000000500000007");
+        assertThat(hex(new SnapshotMessages.NotFoundResponse())).isEqualTo("04");
+        assertThat(hex(new SnapshotMessages.ErrorResponse("no"))).isEqualTo("066e6f");
+        assertThatThrownBy(() -> SnapshotMessages.decode(new byte[] {7}))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("format 2, this version reads 1");
+                .hasMessageContaining("unknown snapshot message tag 7");
         assertThat(SnapshotMessages.decode(server.handle(new byte[] {1})))
                 .isInstanceOf(SnapshotMessages.ErrorResponse.class);
     }
