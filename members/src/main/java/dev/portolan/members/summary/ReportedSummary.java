@@ -19,7 +19,7 @@ final class ReportedSummary {
     private static final Duration LATE_AFTER = Duration.ofSeconds(8);
 
     private final Duration timeout;
-    private final SummaryReader reader = new SummaryReader();
+    private final SummaryReader reader = new SummaryReader(SummaryFormat.VERSIONS);
 
     // Written by onChanged.
     private volatile Optional<Document> head = Optional.empty();
@@ -47,8 +47,7 @@ final class ReportedSummary {
         String heartbeat = heartbeatOf(configMaps);
         if (heartbeatAtStart.isEmpty()) {
             heartbeatAtStart = Optional.of(heartbeat);
-        } else if (!heartbeatAtStart.get().equals(heartbeat)
-                && SummaryReader.isComplete(configMaps)) {
+        } else if (!heartbeatAtStart.get().equals(heartbeat) && reader.isComplete(configMaps)) {
             arrived = Optional.of(configMaps);
         }
     }

@@ -11,6 +11,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.version.VersionRange;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +33,12 @@ import java.util.zip.GZIPOutputStream;
  * last; it names the digest of each shard, so the leader never mixes two summaries. Pure.
  */
 public final class SummaryFormat {
-    static final String VERSION = "1";
+    /**
+     * The leader reads all of these versions, and an agent writes the newest. That needs no reply,
+     * because the permitted skew lets no agent be newer than a control node.
+     */
+    static final VersionRange VERSIONS = new VersionRange(1, 1);
+
     static final int SHARDS = 16;
 
     /** The limit of one ConfigMap's JSON, before compression. */
@@ -123,7 +129,7 @@ public final class SummaryFormat {
     static Document head(Document content, List<String> digests, int pods, String heartbeat) {
         return content.edit(root ->
                 root.withObject("/data")
-                        .put("format", VERSION)
+                        .put("format", Integer.toString(VERSIONS.newest()))
                         .put("shards", String.join(",", digests))
                         .put("pods", Integer.toString(pods))
                         .put("heartbeat", heartbeat));

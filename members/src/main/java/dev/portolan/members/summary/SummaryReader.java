@@ -6,7 +6,9 @@ import dev.portolan.members.informer.PodGroup;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.version.VersionRange;
 
+import java.net.ProtocolException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,15 +32,23 @@ final class SummaryReader {
         static final Shard EMPTY = new Shard("", List.of());
     }
 
+    private final VersionRange versions;
     private final Map<Integer, Shard> shards = new HashMap<>();
     private MemberSummary summary = MemberSummary.EMPTY;
     private String headDigest = "";
     private long pods;
 
-    /** Returns true if there is a head, and all shards are those that it names. */
-    static boolean isComplete(Map<ResourceKey, Document> configMaps) {
+    SummaryReader(VersionRange versions) {
+        this.versions = versions;
+    }
+
+    /**
+     * Returns true if there is a head, and all shards are those that it names or its format is
+     * unreadable. Any thread may call this.
+     */
+    boolean isComplete(Map<ResourceKey, Document> configMaps) {
         Document head = configMaps.get(SummaryFormat.HEAD);
-        if (head == null || !isKnownFormat(head)) {
+        if (head == null || formatProblem(head).isPresent()) {
             return head != null;
         }
         List<String> digests = SummaryFormat.shardDigestsOf(head);
@@ -49,9 +59,18 @@ final class SummaryReader {
                                 .equals(digests.get(shard)));
     }
 
-    private static boolean isKnownFormat(Document head) {
-        return head.text("data", "format").equals(SummaryFormat.VERSION)
-                && SummaryFormat.shardDigestsOf(head).size() == SummaryFormat.SHARDS;
+    private Optional<String> formatProblem(Document head) {
+        try {
+            int written = Integer.parseInt(head.text("data", "format"));
+            versions.negotiate("summary", new VersionRange(written, written));
+        } catch (ProtocolException e) {
+            return Optional.of("the leader cannot read it: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            return Optional.of("its format is no version: " + e.getMessage());
+        }
+        return SummaryFormat.shardDigestsOf(head).size() == SummaryFormat.SHARDS
+                ? Optional.empty()
+                : Optional.of("it does not name " + SummaryFormat.SHARDS + " shards");
     }
 
     private static Document shardIn(Map<ResourceKey, Document> configMaps, int shard) {
@@ -84,10 +103,10 @@ final class SummaryReader {
     }
 
     private MemberSummary decode(Map<ResourceKey, Document> configMaps, Document head) {
-        if (!isKnownFormat(head)) {
-            throw new IllegalArgumentException(
-                    "its format is not version " + SummaryFormat.VERSION);
-        }
+        formatProblem(head)
+                .ifPresent(problem -> {
+                    throw new IllegalArgumentException(problem);
+                });
         var content = new SummaryFormat.Head(summary.nodes(), summary.truncatedNamespaces());
         if (!SummaryFormat.digestOf(head).equals(headDigest)) {
             content = SummaryFormat.read(head, SummaryFormat.Head.class, MAX_HEAD_BYTES);

@@ -1,6 +1,7 @@
 package dev.portolan.members.summary;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.Objects.requireNonNull;
 
@@ -15,6 +16,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.version.VersionRange;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -271,6 +273,41 @@ class SummaryTest {
                 root -> root.put("padding", " ".repeat(10 << 20)),
                 SummaryStatus.Reason.SummaryTooLarge,
                 "exceeds");
+    }
+
+    @Test
+    void aLaterLeaderReadsTheSummaryUntilItDropsItsVersion() {
+        putPod("a", "ReplicaSet", "web", "n0", 0, false);
+        publish(agent);
+        int written = SummaryFormat.VERSIONS.newest();
+        var next = new SummaryReader(new VersionRange(written, written + 1));
+        var tooNew = new SummaryReader(new VersionRange(written + 1, written + 2));
+
+        assertThat(next.read(configMaps)).isEqualTo(agent.collect());
+        assertThat(next.isComplete(configMaps)).isTrue();
+        assertThat(next.isComplete(Map.of(SummaryFormat.HEAD, head()))).isFalse();
+        assertThatThrownBy(() -> tooNew.read(configMaps)).hasMessageEndingWith("upgrade the peer");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "format, 255, 'version 255 of the summary protocol, and this process version'",
+        "format, 0, its format is no version",
+        "format, '', its format is no version",
+        "shards, a, does not name 16 shards"
+    })
+    void anUnreadableFormatIsRefusedWithoutWaitingForItsShards(
+            String key, String value, String message) {
+        putPod("a", "ReplicaSet", "web", "n0", 0, false);
+        store(agent.writes().getLast().edit(root -> root.withObject("/data").put(key, value)));
+
+        assertThat(leader.advance(START)).isFalse();
+        assertThat(leader.status(START).reason()).isEqualTo(SummaryStatus.Reason.SummaryInvalid);
+        assertThat(leader.status(START).message()).contains(message);
+    }
+
+    private Document head() {
+        return requireNonNull(configMaps.get(SummaryFormat.HEAD));
     }
 
     private void assertRefused(
