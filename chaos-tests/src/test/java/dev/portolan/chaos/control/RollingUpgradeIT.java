@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +43,7 @@ class RollingUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
     private static final int WRITES_PER_STEP = 30;
+    private static final String LATER_VERSION = LaterBuild.versionAfter(PortolanVersion.CURRENT);
 
     @TempDir private static Path laterBuild;
     @TempDir private Path directory;
@@ -51,7 +54,7 @@ class RollingUpgradeIT {
 
     @BeforeAll
     static void compileLaterBuild() throws IOException {
-        LaterBuild.compile(laterBuild);
+        LaterBuild.compile(laterBuild, LATER_VERSION);
     }
 
     @ParameterizedTest
@@ -68,7 +71,7 @@ class RollingUpgradeIT {
                 if (engine == LogEngine.EMBEDDED) {
                     assertThat(directory.resolve("node-1.log"))
                             .content()
-                            .contains(LaterBuild.NEW_PROTOCOL);
+                            .contains(LaterBuild.NEW_PROTOCOL + "Raft");
                 }
                 assertThatTheOlderBuildExits(1);
                 compact(2);
@@ -99,6 +102,23 @@ class RollingUpgradeIT {
             cluster.awaitAllReady(TIMEOUT);
 
             awaitNewLevel();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFollowerDownloadsASnapshotFromTheOtherBuild(boolean followerIsLater) throws Exception {
+        try (var _ = createCluster(LogEngine.EMBEDDED)) {
+            cluster.startAll();
+            cluster.awaitAllReady(TIMEOUT);
+            awaitVersion(3, PortolanVersion.CURRENT);
+            for (int node : followerIsLater ? List.of(3) : List.of(1, 2)) {
+                restart(node, Optional.of(laterBuild));
+                cluster.awaitReady(node, TIMEOUT);
+                awaitVersion(node, LATER_VERSION);
+            }
+
+            assertThat(new LaggingFollowerFault(cluster, new ArrayList<>()).inject(3)).isEmpty();
         }
     }
 
@@ -151,7 +171,7 @@ class RollingUpgradeIT {
     private void replace(int node, Optional<Path> overlay) throws Exception {
         restart(node, overlay);
         cluster.awaitReady(node, TIMEOUT);
-        awaitVersion(node, overlay.isPresent() ? LaterBuild.VERSION : PortolanVersion.CURRENT);
+        awaitVersion(node, overlay.isPresent() ? LATER_VERSION : PortolanVersion.CURRENT);
         awaitWrites();
     }
 
