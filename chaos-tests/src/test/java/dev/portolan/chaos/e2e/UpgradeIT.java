@@ -14,6 +14,7 @@ import dev.portolan.model.resource.Json;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 
@@ -108,6 +110,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void restartsNoPodAndLosesNoCallOrCommit(@TempDir Path directory) throws IOException {
         Build later = buildLater(directory, LaterBuild.versionAfter(frozen.version()));
         String image = run(later.directory() + "/deploy/build-image", "--quick");
