@@ -4,9 +4,21 @@ import dev.portolan.cli.command.ExitCode;
 import dev.portolan.daemon.Portolan;
 
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.OptionSpec;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Generates the command-line reference from picocli's usage messages. */
 final class CliReference {
+    /** The number of commands that must share an option for the page to describe it only once. */
+    private static final int COMMON_FROM = 20;
+
     private CliReference() {}
 
     static MarkdownPage render() {
@@ -34,32 +46,73 @@ final class CliReference {
         for (ExitCode code : ExitCode.values()) {
             page.row(Integer.toString(code.value()), code.meaning());
         }
-        page.block("## Commands");
         CommandLine root =
-                Portolan.commandLine().setUsageHelpWidth(120).setUsageHelpLongOptionsMaxWidth(32);
-        page.table("Command", "Purpose");
-        root.getSubcommands()
-                .forEach((name, command) ->
-                        page.row(
-                                MarkdownPage.link("portolan " + name),
-                                String.join(
-                                                " ",
-                                                command.getCommandSpec()
-                                                        .usageMessage()
-                                                        .description())
-                                        .replace("%n", " ")));
-        addSubcommands(page, root, "##");
+                Portolan.commandLine()
+                        .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
+                        .setUsageHelpWidth(120)
+                        .setUsageHelpLongOptionsMaxWidth(32);
+        Map<String, List<OptionSpec>> common =
+                descendants(root)
+                        .flatMap(command -> command.getCommandSpec().options().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        CliReference::meaning, TreeMap::new, Collectors.toList()));
+        common.values().removeIf(uses -> uses.size() < COMMON_FROM);
+        page.block(
+                """
+                ## Common options
+                Most commands take these options. The usage line of each shows which.
+                """);
+        page.block(text(optionList(root, common.values().stream().map(List::getFirst).toList())));
+        page.block("## Commands")
+                .block(
+                        root.getSubcommands().keySet().stream()
+                                .map(name -> "[%s](#portolan-%1$s)".formatted(name))
+                                .collect(Collectors.joining(", ")));
+        descendants(root).forEach(command -> addCommand(page, command, common.keySet()));
         return page;
     }
 
-    private static void addSubcommands(MarkdownPage page, CommandLine parent, String level) {
-        for (CommandLine command : parent.getSubcommands().values()) {
-            if (command.getCommandSpec().usageMessage().hidden()) {
-                continue;
-            }
-            page.block(level + " " + command.getCommandSpec().qualifiedName());
-            page.block("```\n" + command.getUsageMessage(CommandLine.Help.Ansi.OFF) + "```");
-            addSubcommands(page, command, level + "#");
-        }
+    private static Stream<CommandLine> descendants(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .flatMap(command -> Stream.concat(Stream.of(command), descendants(command)));
+    }
+
+    private static String meaning(OptionSpec option) {
+        return option.longestName() + " " + String.join(" ", option.description());
+    }
+
+    private static void addCommand(
+            MarkdownPage page, CommandLine command, Collection<String> common) {
+        String name = command.getCommandSpec().qualifiedName();
+        Help help = command.getHelp();
+        List<OptionSpec> own =
+                command.getCommandSpec().options().stream()
+                        .filter(option -> !common.contains(meaning(option)))
+                        .toList();
+        page.block("#".repeat(name.split(" ", -1).length) + " " + name);
+        page.block(
+                text(
+                        help.fullSynopsis()
+                                + help.description()
+                                + help.parameterList()
+                                + optionList(command, own)
+                                + help.footer()));
+    }
+
+    private static String optionList(CommandLine command, List<OptionSpec> options) {
+        Help help = command.getHelp();
+        Help.Layout layout =
+                help.createDefaultLayout(
+                        options,
+                        command.getCommandSpec().positionalParameters(),
+                        help.colorScheme());
+        layout.addOptions(options, help.parameterLabelRenderer());
+        return layout.toString();
+    }
+
+    private static String text(String text) {
+        return "```text\n" + text + "```";
     }
 }

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,7 +53,8 @@ final class CrdReference {
                         .block(
                                 """
                                 # Custom resources
-                                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions.
+                                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions,
+                                and also the fields inside each field of a status, and those of the [internal kinds](api-conventions.md#internal-kinds).
                                 In a field's path, `[]` stands for each item of a list, and `*` for each value of a map.
                                 """);
         page.table("Kind", "API group", "Versions", "Scope", "Short names");
@@ -73,14 +76,25 @@ final class CrdReference {
                             .filter(version -> version.path("storage").asBoolean())
                             .findFirst()
                             .orElseThrow();
-            addSchema(
-                    page,
-                    "## " + crd.at("/names/kind").asText(),
-                    stored.requiredAt("/schema/openAPIV3Schema"));
+            String heading = "## " + crd.at("/names/kind").asText();
+            JsonNode schema = stored.requiredAt("/schema/openAPIV3Schema");
+            if (values(crd.at("/names/categories")).contains("portolan-internal")) {
+                page.block(heading)
+                        .block("An internal kind. " + schema.get("description").asText());
+            } else {
+                addSchema(page, heading, schema);
+            }
         }
         page.block("## Shared types");
-        definitions.forEachEntry(
-                (name, schema) -> addSchema(page, "### " + simpleName(name), schema));
+        // Only the types that the page links to appear, and each can link to further ones.
+        Map<String, JsonNode> missing = new TreeMap<>();
+        definitions.forEachEntry((name, schema) -> missing.put(simpleName(name), schema));
+        List<String> linked;
+        do {
+            String text = page.toString();
+            linked = missing.keySet().stream().filter(name -> text.contains(link(name))).toList();
+            linked.forEach(name -> addSchema(page, "### " + name, missing.remove(name)));
+        } while (!linked.isEmpty());
         return page;
     }
 
@@ -122,7 +136,9 @@ final class CrdReference {
                             code(path),
                             type(field) + (required.contains(name) ? "; required" : ""),
                             field.path("description").asText());
-                    addFields(page, path, field);
+                    if (!parent.equals("status")) {
+                        addFields(page, path, field);
+                    }
                 });
         if (schema.has("items")) {
             addFields(page, parent + "[]", schema.get("items"));
