@@ -49,7 +49,7 @@ class PageCommandsTest {
                 .contains(
                         "nodes add b=10.0.0.2:7443",
                         "encryption status",
-                        "init --data-dir /var/lib/portolan",
+                        "init --data-dir ~/portolan",
                         "backup verify /backup/monday.portolan",
                         "what-if lose aws-frankfurt",
                         "drain aws-frankfurt",
