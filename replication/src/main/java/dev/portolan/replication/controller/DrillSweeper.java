@@ -68,7 +68,8 @@ record DrillSweeper(ReplicationControllers.Ports ports, ReplicationOptions optio
         if (cluster.isEmpty()) {
             return ReconcileResult.DONE;
         }
-        if (!members.isConnected(member)) {
+        // The APIs of a member that has never been Ready are unknown, and it may lack this one.
+        if (!cluster.get().isReady() || !members.isConnected(member)) {
             return ReconcileResult.after(options.statusInterval());
         }
 

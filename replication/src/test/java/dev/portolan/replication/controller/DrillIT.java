@@ -4,6 +4,9 @@ import static dev.portolan.replication.controller.DrillTestbed.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -387,6 +390,20 @@ class DrillIT {
         bed.reachable = true;
         bed.run(61);
         assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void asksNoMemberForDrillsBeforeItsApisAreKnown() {
+        var joining = new ClusterName("joining");
+        bed.store.put(
+                MemberCluster.key(joining),
+                MemberClusterFixture.aCluster(joining.value())
+                        .document()
+                        .edit(root -> root.remove("status")));
+
+        bed.run(61);
+
+        assertThat(bed.asked).isNotEmpty().doesNotContain(joining);
     }
 
     private List<Document> startCopy() {

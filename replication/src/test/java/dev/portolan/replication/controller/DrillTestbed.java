@@ -45,6 +45,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -70,6 +71,9 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
 
     /** The kinds that lon was asked to create (+) and delete (-), in order. */
     final List<String> writes = new ArrayList<>();
+
+    /** The members that have had a request. */
+    final Set<ClusterName> asked = ConcurrentHashMap.newKeySet();
 
     Instant now = Instant.parse("2026-03-01T03:00:00Z");
     volatile boolean reachable = true;
@@ -299,6 +303,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     }
 
     private Map<ResourceKey, Document> objectsOf(ClusterName member) {
+        asked.add(member);
         if (!reachable) {
             throw new MemberException(member, MemberException.Reason.UNREACHABLE, "no response");
         }
