@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.version.PortolanVersion;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.DnsClient;
 import io.vertx.core.dns.DnsClientOptions;
@@ -85,15 +86,15 @@ public final class AgentSelfCheck {
         // alive that leads to a DNS pod which is gone.
         DnsClient resolver =
                 vertx.createDnsClient(server.setQueryTimeout(QUERY_TIMEOUT.toMillis()));
+        // If the client closes before its query has ended, Vert.x logs a stack trace.
+        Future<List<String>> query = resolver.resolveTXT(name).eventually(resolver::close);
         try {
-            List<String> records = VertxFutures.await(resolver.resolveTXT(name), QUERY_TIMEOUT);
+            List<String> records = VertxFutures.await(query, QUERY_TIMEOUT);
             return records.isEmpty() ? "the cluster DNS has no record " + name : "";
         } catch (IOException e) {
             return e.getCause() instanceof DnsException dnsFailure
                     ? "the cluster DNS answers " + dnsFailure.code().name() + " for " + name
                     : "the cluster DNS does not answer for " + name;
-        } finally {
-            var _ = resolver.close();
         }
     }
 }
