@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -90,6 +91,10 @@ final class ChaosNodeProcess implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         logOffsetAtStart = Files.exists(log) ? Files.size(log) : 0;
         process = builder.start();
+    }
+
+    long pid() {
+        return Objects.requireNonNull(process).pid();
     }
 
     boolean isRunning() {

@@ -1,8 +1,5 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.model.simulation.GitCommit;
-import dev.portolan.model.simulation.TsvFile;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -12,7 +9,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -24,8 +20,6 @@ import java.util.concurrent.Callable;
                 "Run three control nodes under a steady load; exit code 1 if a node's resource"
                         + " usage grows.")
 public final class ControlSoak implements Callable<Integer> {
-    private static final String HEADER = "outcome\tminutes\twritten\tfailed\tcommit\tdetails";
-
     @Spec private CommandSpec spec;
 
     @Option(
@@ -47,30 +41,16 @@ public final class ControlSoak implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Path directory = DirectoryTrees.recreate(workDirectory.resolve("soak"));
-        SoakRun.Outcome outcome =
+        SoakOutcome outcome =
                 new SoakRun(directory, Duration.ofMinutes(minutes), line -> print(out, line)).run();
         boolean passed = outcome.violations().isEmpty();
-        appendResult(outcome, passed);
+        outcome.appendTo(results);
         if (passed) {
             DirectoryTrees.delete(directory);
         }
         outcome.violations().forEach(violation -> print(out, "  ! " + violation));
         print(out, passed ? "resource usage is stable" : "resource usage is not stable");
         return passed ? 0 : 1;
-    }
-
-    private void appendResult(SoakRun.Outcome outcome, boolean passed)
-            throws IOException, InterruptedException {
-        String details = passed ? outcome.finalUsage() : String.join("; ", outcome.violations());
-        new TsvFile(results, HEADER)
-                .append(
-                        List.of(
-                                passed ? "ok" : "ANOMALY",
-                                minutes,
-                                outcome.written(),
-                                outcome.failed(),
-                                GitCommit.describe(),
-                                details));
     }
 
     private static void print(PrintWriter out, String line) {

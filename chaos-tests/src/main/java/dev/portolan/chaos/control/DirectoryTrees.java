@@ -1,8 +1,10 @@
 package dev.portolan.chaos.control;
 
+import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,17 @@ public final class DirectoryTrees {
     public static Path recreate(Path directory) throws IOException {
         delete(directory);
         return Files.createDirectories(directory.toAbsolutePath());
+    }
+
+    /** Returns the total size of the files under a directory that may change meanwhile. */
+    static long sizeBytes(Path directory) {
+        // A deleted directory has no children, and a deleted file has length 0.
+        return Streams.stream(
+                        com.google.common.io.Files.fileTraverser()
+                                .depthFirstPreOrder(directory.toFile()))
+                .filter(File::isFile)
+                .mapToLong(File::length)
+                .sum();
     }
 
     /** Returns the sorted relative paths of all regular files under a directory. */

@@ -280,6 +280,10 @@ final class ProtectedPostgres implements AutoCloseable {
                 reported);
     }
 
+    int acknowledged() {
+        return commits.all().size();
+    }
+
     /**
      * Returns the acknowledged commits that the database lacks, and that no earlier call returned.
      */

@@ -121,10 +121,10 @@ class RepositoryTest {
         assertThat(violatingLines(line -> OUTSIDE_THE_TIERS.matcher(line).lookingAt()))
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
                 .as(
-                        "scripts/nightly enables TarballIT, and has steps for GatewayIT and"
+                        "scripts/nightly enables TarballIT, and has steps for GatewayIT, SoakIT and"
                                 + " LabAgreementIT; ResumeTest has a disabled sample")
                 .containsExactlyInAnyOrder(
-                        "TarballIT", "GatewayIT", "LabAgreementIT", "ResumeTest");
+                        "TarballIT", "GatewayIT", "SoakIT", "LabAgreementIT", "ResumeTest");
 
         List<String> otherNames = new ArrayList<>();
         for (String name : trackedFiles()) {

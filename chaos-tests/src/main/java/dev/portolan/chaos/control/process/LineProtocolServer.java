@@ -54,7 +54,6 @@ import java.util.zip.CheckedOutputStream;
  * level                        LEVEL (the active feature level)
  * version NAME                 VERSION | unknown
  * finish                       done LEVEL | refused MESSAGE (finishes an upgrade)
- * gauge                        MEMORY THREADS FILES
  * </pre>
  *
  * Any request may also return {@code failed REASON}, with a reason of {@link StoreException}.
@@ -142,7 +141,6 @@ final class LineProtocolServer implements Runnable {
                             case ControlUpgrade.Finished finished -> "done " + finished.level();
                             case ControlUpgrade.Refused refused -> "refused " + refused.message();
                         };
-                case "gauge" -> ResourceGauge.read();
                 default -> throw new IllegalArgumentException("unknown request: " + words[0]);
             };
         } catch (StoreException e) {
