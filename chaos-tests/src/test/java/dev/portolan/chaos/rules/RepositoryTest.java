@@ -121,10 +121,15 @@ class RepositoryTest {
         assertThat(violatingLines(line -> OUTSIDE_THE_TIERS.matcher(line).lookingAt()))
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
                 .as(
-                        "scripts/nightly enables TarballIT, and has steps for GatewayIT, UpgradeIT"
-                                + " and LabAgreementIT; ResumeTest has a disabled sample")
+                        "scripts/nightly enables TarballIT, and has steps for GatewayIT, SoakIT,"
+                            + " UpgradeIT and LabAgreementIT; ResumeTest has a disabled sample")
                 .containsExactlyInAnyOrder(
-                        "TarballIT", "GatewayIT", "UpgradeIT", "LabAgreementIT", "ResumeTest");
+                        "TarballIT",
+                        "GatewayIT",
+                        "SoakIT",
+                        "UpgradeIT",
+                        "LabAgreementIT",
+                        "ResumeTest");
 
         List<String> otherNames = new ArrayList<>();
         for (String name : trackedFiles()) {
