@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Runs the demo's control nodes in this process. The daemon implements it. */
 public interface NodeLauncher extends AutoCloseable {
-    /** How clients reach the first node. */
+    /** The addresses and the authority of the first node. */
     record Endpoints(
             String apiUrl,
             String authorityPem,

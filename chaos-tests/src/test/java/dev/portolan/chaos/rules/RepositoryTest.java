@@ -122,7 +122,7 @@ class RepositoryTest {
                 .map(line -> line.replaceAll(".*/(\\w+)\\.java:.*", "$1"))
                 .as(
                         "scripts/nightly enables TarballIT, and has steps for GatewayIT, SoakIT,"
-                            + " UpgradeIT and LabAgreementIT; ResumeTest has a disabled sample")
+                                + " UpgradeIT and LabAgreementIT; ResumeTest has a disabled sample")
                 .containsExactlyInAnyOrder(
                         "TarballIT",
                         "GatewayIT",

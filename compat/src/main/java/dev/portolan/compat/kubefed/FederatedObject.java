@@ -221,7 +221,7 @@ public final class FederatedObject {
         return policy;
     }
 
-    /** It applies first, so that the user's own override policies win. */
+    /** Returns a policy that applies first, so that the user's own override policies win. */
     private Document overridePolicy(ObjectNode template, ArrayNode rules) {
         ObjectNode policy = selecting(template, OverridePolicy.KIND);
         policy.withObject("/spec").put("priority", -POLICY_PRIORITY).set("overrides", rules);

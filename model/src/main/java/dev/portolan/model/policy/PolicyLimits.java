@@ -89,7 +89,7 @@ public final class PolicyLimits {
         byName.values().stream().map(general::plus).forEach(Load::check);
     }
 
-    /** What some override policies cost for one object. */
+    /** The cost of some override policies for one object. */
     private record Load(long rules, long bytes, long cost) {
         Load plus(Load other) {
             return new Load(rules + other.rules, bytes + other.bytes, cost + other.cost);
