@@ -1,10 +1,16 @@
 package dev.portolan.daemon.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.portolan.daemon.Portolan;
+import dev.portolan.model.fixture.ExternalPrograms;
 
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,10 +22,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Tests that the {@code portolan} commands on all pages parse. It runs none of them. */
-class PageCommandsTest {
+/**
+ * Tests the commands on all pages. It runs their shell blocks against a simulated federation,
+ * unless a comment says why one cannot run there. Those blocks, and commands within sentences, are
+ * only parsed.
+ */
+@Tag("slow")
+class PageCommandsIT {
     /**
      * A command at the start of a line or after a shell operator. The group has its arguments.
      * {@code bench} and {@code chaos} are programs of other modules, and a zone or a brace marks
@@ -39,6 +54,44 @@ class PageCommandsTest {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\w+|\\b[A-Z]{2,}\\b");
 
     private static final CommandLine PORTOLAN = collectingErrors(Portolan.commandLine());
+
+    @TestFactory
+    Stream<DynamicTest> everyUnmarkedShellBlockRuns(@TempDir Path directory) throws Exception {
+        Pattern selected = Pattern.compile(System.getProperty("portolan.page", ""));
+        Map<Path, String> scripts =
+                PageCode.ofAllPages().stream()
+                        .filter(code -> code.isShell() && !code.isMarked())
+                        .collect(
+                                Collectors.groupingBy(
+                                        PageCode::page,
+                                        TreeMap::new,
+                                        Collectors.mapping(
+                                                PageCode::commands, Collectors.joining())));
+        assertThat(scripts).hasSizeGreaterThan(50);
+        var shell = new PageShell(directory, Path.of("target/portolan.jar"));
+        Stream<DynamicTest> pages =
+                scripts.keySet().stream()
+                        .filter(page -> selected.matcher(page.toString()).find())
+                        .map(page ->
+                                dynamicTest(
+                                        page.toString(),
+                                        () -> shell.assertRuns(page, scripts.get(page))));
+        return pages.onClose(shell::close);
+    }
+
+    @Test
+    void everyMarkedBlockIsValidShell() throws Exception {
+        String bash = ExternalPrograms.require("bash").toString();
+        assertThat(PageCode.ofAllPages())
+                .filteredOn(PageCode::isMarked)
+                .isNotEmpty()
+                .allSatisfy(code ->
+                        assertThat(
+                                        new ProcessBuilder(bash, "-n", "-c", code.commands())
+                                                .start()
+                                                .waitFor())
+                                .isZero());
+    }
 
     @Test
     void everyCommandParses() throws IOException {
@@ -65,7 +118,7 @@ class PageCommandsTest {
         "span, portolan drain --redo, --redo"
     })
     void reportsAWrongCommand(String language, String text, String expected) {
-        assertThat(errors(new PageCode(Path.of("a.md"), language, text)))
+        assertThat(errors(new PageCode(Path.of("a.md"), language, text, false)))
                 .singleElement()
                 .asString()
                 .contains(expected);
@@ -105,7 +158,7 @@ class PageCommandsTest {
 
     private static CommandLine collectingErrors(CommandLine command) {
         command.getCommandSpec().parser().collectErrors(true);
-        command.getSubcommands().values().forEach(PageCommandsTest::collectingErrors);
+        command.getSubcommands().values().forEach(PageCommandsIT::collectingErrors);
         return command;
     }
 }
