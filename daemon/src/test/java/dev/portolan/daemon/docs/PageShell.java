@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.demo.TestFederation;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.demo.TestFederation;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ExternalPrograms;

@@ -206,6 +206,7 @@ case "$page" in
     */security.md)
         shop
         replace 'portolan encryption remove-key' 'eventually portolan encryption remove-key'
+        replace 'portolan encryption status' 'eventually portolan encryption status'
         replace 1234567890 "$(sed -n 's/.*"primaryKeyId": *\([0-9]*\).*/\1/p' pki/secrets.keyset)"
         ;;
     */service-meshes.md) afterwards="kubectl patch membercluster alpha --type=merge -p 'spec: {serviceMesh: null}'" ;;
