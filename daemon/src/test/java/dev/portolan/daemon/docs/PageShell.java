@@ -38,10 +38,11 @@ final class PageShell implements AutoCloseable {
     private static final int PAGE_TIMEOUT_SECONDS = 60;
     private static final Path FIXTURE =
             Path.of("src/test/resources/dev/portolan/daemon/docs/pages.sh").toAbsolutePath();
-    private static final List<String> PROGRAMS =
-            List.of(
-                    "base64", "bash", "cat", "helm", "kubectl", "ln", "mkdir", "mv", "openssl",
-                    "sed", "sleep");
+    private static final List<String> PROGRAMS = List.of("bash", "helm", "kubectl", "openssl");
+
+    /** Programs that every Unix has. */
+    private static final List<String> UTILITIES =
+            List.of("base64", "cat", "ln", "mkdir", "mv", "sed", "sleep");
 
     /** The members that pages name, beside the first three of the demo. */
     private static final List<String> MEMBERS = List.of("alpha", "edge", "frankfurt");
@@ -58,6 +59,12 @@ final class PageShell implements AutoCloseable {
         bin = Files.createDirectory(directory.resolve("bin"));
         for (String program : PROGRAMS) {
             Files.createSymbolicLink(bin.resolve(program), ExternalPrograms.require(program));
+        }
+        for (String utility : UTILITIES) {
+            Path usual = Path.of("/bin", utility);
+            Files.createSymbolicLink(
+                    bin.resolve(utility),
+                    Files.exists(usual) ? usual : Path.of("/usr/bin", utility));
         }
         // With the demo's timing, a busy machine would lose members.
         MembersOptions members =
