@@ -254,9 +254,7 @@ public final class ApplicationViewReader {
                         operations,
                         cohort(application, clusters),
                         retainedCopies(application, operations),
-                        workload.map(found ->
-                                        otherClaims(
-                                                application, layout, found, placement, clusters))
+                        workload.map(found -> otherClaims(application, layout, found, clusters))
                                 .orElse(Map.of()),
                         copyChecks,
                         hookPermission(application, placement),
@@ -371,7 +369,6 @@ public final class ApplicationViewReader {
             ProtectedApplication application,
             VolumeGroupLayout layout,
             Document workload,
-            Optional<Placement> placement,
             Map<ClusterName, MemberCluster> clusters) {
         Optional<String> refusal = workloads.refusalOf(application);
         if (refusal.isPresent()) {
