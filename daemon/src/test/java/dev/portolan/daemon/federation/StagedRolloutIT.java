@@ -168,11 +168,12 @@ class StagedRolloutIT {
                         ---
                         apiVersion: portolan.dev/v1alpha1
                         kind: OverridePolicy
-                        metadata: {name: web}
+                        metadata: {name: web, namespace: %s}
                         spec:
                           resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
                           overrides: [{name: mirror, images: [{registry: m.example}], env: [{name: EMPTY, value: ''}]}]
-                        """);
+                        """
+                                .formatted(web.namespace()));
 
         StagedRollout.Status status = web.awaitStatus("waits for an approval");
         assertThat(status.stableVersion()).isEqualTo(1);
