@@ -28,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -177,7 +176,7 @@ public final class DemoFederation implements AutoCloseable {
                             new VolumeAgentProgram(
                                     files.agents().resolve(member.name().value()),
                                     VolumeAgentOptions.demo(
-                                            authority.issue(member.name(), Instant.now()).tls()),
+                                            authority.issue(member.name(), clock.instant()).tls()),
                                     clock));
                 });
     }
