@@ -156,6 +156,9 @@ final class FederatedSync {
             if (!natives.owned().isEmpty()) {
                 natives.deleteAll(user.get());
             }
+            if (ObjectFields.isTerminating(owner)) {
+                natives.transferOverridesToTemplate(user.get());
+            }
             return new Result(
                     whenDone, "", natives.owned().isEmpty() ? Step.REMOVED : Step.UNCHANGED);
         } catch (ApiException e) {

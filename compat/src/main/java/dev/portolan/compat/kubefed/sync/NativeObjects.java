@@ -20,6 +20,7 @@ import dev.portolan.compat.kubefed.Translation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.object.ObjectFields;
+import dev.portolan.model.object.ObjectSkeleton;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -259,24 +260,40 @@ final class NativeObjects {
                         keys.flatMap(key -> context.stored(key).stream())
                                 .filter(object -> Ownership.isOwner(owner, object.content())),
                         storedOverrides()
-                                .filter(overrides -> !outlivesOwner(overrides.content()))
+                                .filter(overrides -> remainingTemplate(overrides).isEmpty())
                                 .stream())
                 .toList();
     }
 
     /**
-     * Returns true if the template stays without the owner, as a Namespace or an orphan does. Its
+     * Returns the template if it stays without the owner, as a Namespace or an orphan does. Its
      * override policy then stays too, or members would get the bare template.
      */
-    private boolean outlivesOwner(Document overrides) {
-        return selectedKind(overrides)
+    private Optional<Document> remainingTemplate(StoredObject overrides) {
+        return selectedKind(overrides.content())
                 .map(this::templateKey)
                 .flatMap(context::stored)
                 .map(StoredObject::content)
                 .filter(template ->
                         !Ownership.isOwner(owner, template)
-                                && !ObjectFields.isTerminating(template))
-                .isPresent();
+                                && !ObjectFields.isTerminating(template));
+    }
+
+    /** Makes a template that stays the owner of its override policy, so that they go together. */
+    void transferOverridesToTemplate(UserIdentity user) {
+        storedOverrides()
+                .ifPresent(overrides ->
+                        remainingTemplate(overrides)
+                                .ifPresent(template -> {
+                                    ObjectNode patch = ResponseJson.newObject();
+                                    ObjectSkeleton.addOwner(patch, template);
+                                    var _ =
+                                            client.patch(
+                                                    user,
+                                                    kindOf(overrides.content()),
+                                                    overrides,
+                                                    patch);
+                                }));
     }
 
     /** Returns the stored policy of a federated object. */

@@ -11,7 +11,8 @@ import dev.portolan.model.resource.ResourceType;
 /**
  * The mark that ties a translated object to its KubeFed object: an owner reference, or an
  * annotation where a cluster-scoped object stems from a namespaced one. An override policy has the
- * annotation too, since the garbage collector could delete it before its template.
+ * annotation too, since the garbage collector could delete it before its template. If the template
+ * outlives the KubeFed object, the template becomes its owner.
  */
 final class Ownership {
     static final String ANNOTATION = PropagationAnnotations.TRANSLATED_FROM;

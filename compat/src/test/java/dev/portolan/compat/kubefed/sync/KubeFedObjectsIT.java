@@ -164,6 +164,8 @@ class KubeFedObjectsIT extends KubeFedFixture {
         awaitCode(FEDERATED + "federatedconfigmaps/a", 404);
         awaitCode(CONFIG_MAP, code);
         assertThat(api.get(overrides).code()).isEqualTo(code);
+        api.expect(code, "root", "DELETE", CONFIG_MAP, "");
+        awaitCode(overrides, 404);
     }
 
     @Test
@@ -181,7 +183,9 @@ class KubeFedObjectsIT extends KubeFedFixture {
         api.expect(200, "root", "DELETE", path, "");
 
         awaitCode(path, 404);
-        assertThat(api.get(overrides).code()).isEqualTo(200);
+        assertThat(api.get(overrides).json().items("metadata", "ownerReferences"))
+                .map(owner -> owner.path("uid").asText())
+                .containsExactly(api.get("/api/v1/namespaces/default").json().uid());
     }
 
     @Test
