@@ -43,17 +43,15 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Install kubectl for the tarball's test
-        run: scripts/ci-prerequisites kubectl
-      - name: Build the tarball and the image
+      - name: Install kubectl and Helm for the test of the release files
+        run: scripts/ci-prerequisites kubectl helm
+      - name: Build the release files
         run: |
           tarball="$(scripts/release)"
           if [[ "${tarball##*/}" != "portolan-${GITHUB_REF_NAME#v}-linux-$ARCHITECTURE.tar.gz" ]]; then
             echo "the tag $GITHUB_REF_NAME does not match ${tarball##*/}" >&2
             exit 1
           fi
-          image="$(PORTOLAN_BUILD=never deploy/build-image "localhost/portolan:$ARCHITECTURE")"
-          gzip --no-name <"$image" >"target/release/portolan-${GITHUB_REF_NAME#v}-image-$ARCHITECTURE.tar.gz"
           echo "TARBALL=$tarball" >>"$GITHUB_ENV"
       - name: Test the tarball
         run: scripts/test deploy TarballIT "-Dportolan.tarball=$TARBALL"
@@ -101,7 +99,7 @@ jobs:
         run: |
           for architecture in amd64 arm64; do
             docker load --input "dist/portolan-$VERSION-image-$architecture.tar.gz"
-            docker tag "localhost/portolan:$architecture" "$REGISTRY/portolan:$VERSION-$architecture"
+            docker tag "localhost/portolan:$VERSION" "$REGISTRY/portolan:$VERSION-$architecture"
             docker push "$REGISTRY/portolan:$VERSION-$architecture"
           done
           docker buildx imagetools create --tag "$REGISTRY/portolan:$VERSION" "$REGISTRY/portolan:$VERSION"-{amd64,arm64}

@@ -79,6 +79,23 @@ class TarballIT {
     }
 
     @Test
+    void theImageAndTheChartsBesideItHaveItsVersion() throws Exception {
+        String version = user.run("portolan --version").strip().replace("portolan ", "");
+        Path release = Path.of(System.getProperty("portolan.tarball")).toAbsolutePath().getParent();
+
+        assertThat(host.run("tar -xzOf \"$1\"/*-image-*.tar.gz manifest.json", release))
+                .contains("\"localhost/portolan:" + version + "\"");
+        for (String chart : List.of("portolan", "portolan-agent")) {
+            assertThat(
+                            host.run(
+                                    "\"$1\" show chart \"$2\"",
+                                    ExternalPrograms.require("helm"),
+                                    release.resolve(chart + "-" + version + ".tgz")))
+                    .containsPattern("appVersion: \"?" + Pattern.quote(version) + "\"?\n");
+        }
+    }
+
+    @Test
     void commandsStartFromTheAotCache() throws Exception {
         assertThat(user.run("PORTOLAN_OPTS=-Xlog:class+load portolan status --help"))
                 .contains("dev.portolan.daemon.Portolan source: shared objects file");
