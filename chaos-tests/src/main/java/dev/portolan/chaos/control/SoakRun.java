@@ -73,10 +73,13 @@ final class SoakRun {
     }
 
     private void sampleNodes(ChaosCluster cluster) throws IOException {
+        int leader = cluster.leader(cluster.nodes()).orElse(0);
         for (int node : cluster.nodes()) {
             long pid = cluster.process(node).pid();
             history.add(
-                    "node " + node, ResourceSample.measure(pid, cluster.dataDirectory(node), 0));
+                    "node " + node,
+                    node == leader,
+                    ResourceSample.measure(pid, cluster.dataDirectory(node), 0));
         }
     }
 

@@ -16,6 +16,18 @@ class ResourceHistoryTest {
     }
 
     @Test
+    void aNewLeaderWarmsUpAgain() {
+        var history = new ResourceHistory();
+        for (int i = 0; i < 40; i++) {
+            history.add("flat", i > 15, threads(1, i > 15 ? Math.min(90, 4 * i) : 30));
+            history.add("leaking", i > 15, threads(2, i > 15 ? 90 + i : 30));
+        }
+
+        assertThat(history.violations(Set.of()))
+                .containsExactly("leaking: threads grew by 13.0, more than 4.0");
+    }
+
+    @Test
     void namesEachResourceThatGrows() {
         assertThat(
                         violations(
@@ -56,7 +68,7 @@ class ResourceHistoryTest {
 
     private static List<String> violations(Set<String> killed, IntFunction<ResourceSample> at) {
         var history = new ResourceHistory();
-        IntStream.range(0, 40).forEach(i -> history.add("agent", at.apply(i)));
+        IntStream.range(0, 40).forEach(i -> history.add("agent", false, at.apply(i)));
         return history.violations(killed);
     }
 }

@@ -3,7 +3,6 @@ package dev.portolan.chaos.e2e;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Document;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,7 @@ final class ClientLoad implements AutoCloseable {
      * Starts a client that keeps each connection for 100 writes, so that it still uses a pod that
      * is terminating.
      */
-    void write(Path pki, String token, String httpVersion) {
+    void write(HelmRelease release, String token, String httpVersion) {
         List<String> curl =
                 lab.inLabNetwork(
                         ExternalPrograms.require("curl").toString(),
@@ -52,7 +51,7 @@ final class ClientLoad implements AutoCloseable {
                         "--rate",
                         "8/s",
                         "--cacert",
-                        pki.resolve("ca.crt").toString(),
+                        release.pki().resolve("ca.crt").toString(),
                         "--oauth2-bearer",
                         token,
                         "--write-out",
@@ -61,7 +60,7 @@ final class ClientLoad implements AutoCloseable {
                         "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\":"
                                 + " {\"generateName\": \"load-\"}}",
                         "https://"
-                                + HelmRelease.ADDRESS
+                                + release.address()
                                 + ":8443/api/v1/namespaces/default/configmaps?fieldManager=load-[1-100]");
         repeat(() -> {
             CommandResult batch = CommandResult.run(curl, "");

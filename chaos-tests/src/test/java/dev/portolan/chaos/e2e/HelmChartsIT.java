@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // Each story takes seven to nine on an idle machine.
 class HelmChartsIT {
+    /** The optimising compiler would take the clusters' CPU time. */
+    private static final String SMALL_JIT = "javaOptions: -XX:TieredStopAtLevel=1\n";
+
     private static final Logger LOG = LoggerFactory.getLogger(HelmChartsIT.class);
     private static final String NEXT_IMAGE = "localhost/portolan:next";
     private static final String UPGRADED = "--set=image.tag=next";
@@ -91,9 +94,10 @@ class HelmChartsIT {
                 var release =
                         new HelmRelease(
                                 lab,
+                                "alpha",
                                 directory,
                                 "deployment/portolan",
-                                "etcd: {endpoints: ['" + LabEtcd.URL + "']}")) {
+                                SMALL_JIT + "etcd: {endpoints: ['" + LabEtcd.URL + "']}")) {
             release.host()
                     .run(
                             "create",
@@ -115,13 +119,14 @@ class HelmChartsIT {
 
     @Test
     void onEmbeddedEngine() throws IOException {
-        createVolumes();
         try (var release =
                 new HelmRelease(
                         lab,
+                        "alpha",
                         directory,
                         "statefulset/portolan",
-                        "engine: embedded\nembedded: {storageClass: helm}")) {
+                        SMALL_JIT + "engine: embedded\nembedded: {storageClass: helm}")) {
+            release.createVolumes(6); // three for the installation, and three for the restore
             installAndJoin(release);
             assertThat(release.upgrade("--set=replicas=5").err())
                     .contains("set embedded.join=true");
@@ -156,7 +161,7 @@ class HelmChartsIT {
                                 "join",
                                 "beta",
                                 memberAccess("beta"),
-                                "--resolver=" + HelmRelease.ADDRESS))
+                                "--resolver=" + release.address()))
                 .contains("clusterset.local resolves");
 
         Path values =
@@ -313,8 +318,8 @@ class HelmChartsIT {
     private ClientLoad startWriters(HelmRelease release) throws IOException {
         String token = Files.readString(release.pki().resolve("admin.token")).strip();
         var load = new ClientLoad(lab);
-        load.write(release.pki(), token, "--http2");
-        load.write(release.pki(), token, "--http1.1");
+        load.write(release, token, "--http2");
+        load.write(release, token, "--http1.1");
         return load;
     }
 
@@ -325,32 +330,5 @@ class HelmChartsIT {
 
     private String memberAccess(String member) {
         return "--member-kubeconfig=" + lab.memberKubeconfig(member);
-    }
-
-    /**
-     * Creates three volumes for the installation and three for the restore. The lab's hostPath
-     * volumes ignore fsGroup.
-     */
-    private void createVolumes() {
-        for (int i = 0; i < 6; i++) {
-            lab.member("alpha")
-                    .apply(
-                            """
-                            apiVersion: v1
-                            kind: PersistentVolume
-                            metadata: {name: helm-%d, labels: {test: helm}}
-                            spec:
-                              capacity: {storage: 10Gi}
-                              accessModes: [ReadWriteOnce]
-                              storageClassName: helm
-                              local: {path: %s}
-                              nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}
-                            """
-                                    .formatted(
-                                            i,
-                                            lab.lab(
-                                                    "exec", "alpha", "mktemp", "-d", "-p",
-                                                    "/tmp")));
-        }
     }
 }

@@ -4,6 +4,8 @@ import static dev.portolan.chaos.e2e.LabFederation.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.version.PortolanVersion;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A control cluster that the real Helm installs on alpha, under the restricted Pod Security
+ * A control cluster that the real Helm installs in a cluster, under the restricted Pod Security
  * Standard. The commands are those of {@code production.md}, {@code helm-upgrade.md} and {@code
  * helm-restore.md} in {@code docs/guides}.
  */
 final class HelmRelease implements AutoCloseable {
-    /** The address of the load balancer, which is that of alpha's node. */
-    static final String ADDRESS = "172.31.240.11";
+    /** The folder with the packaged charts of a release. If empty, they come from the checkout. */
+    private static final String RELEASE = System.getProperty("portolan.e2e.release", "");
 
     private static final String NAMESPACE = "portolan";
     private static final String VALUES =
@@ -26,35 +28,42 @@ final class HelmRelease implements AutoCloseable {
             names: [%s]
             service: {type: LoadBalancer}
             lameduckSeconds: 5
-            # The optimising compiler would take the clusters' CPU time.
-            javaOptions: -XX:TieredStopAtLevel=1
-            """
-                    .formatted(ADDRESS);
+            """;
 
     private final LabFederation lab;
+    private final String cluster;
     private final LabKubectl host;
+    private final String address;
     private final Path directory;
     private final String workload;
 
     /** Creates the namespace, the keys and the values file. */
-    HelmRelease(LabFederation lab, Path directory, String workload, String engineValues)
+    HelmRelease(
+            LabFederation lab, String cluster, Path directory, String workload, String moreValues)
             throws IOException {
         this.lab = lab;
-        this.host = lab.member("alpha").in(NAMESPACE);
+        this.cluster = cluster;
+        this.host = lab.member(cluster).in(NAMESPACE);
+        this.address = host.field("node/" + cluster, "{.status.addresses[0].address}");
         this.directory = directory;
         this.workload = workload;
-        Files.writeString(directory.resolve("values.yaml"), VALUES + engineValues);
+        Files.writeString(directory.resolve("values.yaml"), VALUES.formatted(address) + moreValues);
         lab.portolan(
                         "init",
-                        "--data-dir=" + directory.resolve("federation"),
-                        "--server=https://" + ADDRESS + ":8443")
+                        "--data-dir=" + directory.resolve("data"),
+                        "--server=https://" + address + ":8443")
                 .success();
         host.run("create", "namespace", NAMESPACE);
         host.run("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
         host.run("create", "secret", "generic", "portolan-pki", "--from-file=" + pki());
     }
 
-    /** Returns kubectl for the release's namespace in alpha. */
+    /** Returns the address of the load balancer, which is that of the cluster's node. */
+    String address() {
+        return address;
+    }
+
+    /** Returns kubectl for the release's namespace. */
     LabKubectl host() {
         return host;
     }
@@ -65,11 +74,11 @@ final class HelmRelease implements AutoCloseable {
     }
 
     Path pki() {
-        return directory.resolve("federation/pki");
+        return directory.resolve("data/pki");
     }
 
     private Path kubeconfig() {
-        return directory.resolve("federation/admin.kubeconfig");
+        return directory.resolve("data/admin.kubeconfig");
     }
 
     /** Runs the command line against this federation, and returns its output. */
@@ -82,6 +91,25 @@ final class HelmRelease implements AutoCloseable {
                 .success();
     }
 
+    /** Creates volumes of the class {@code helm}. The lab's hostPath volumes ignore fsGroup. */
+    void createVolumes(int count) {
+        for (int i = 0; i < count; i++) {
+            host.apply(
+                    """
+                    apiVersion: v1
+                    kind: PersistentVolume
+                    metadata: {name: helm-%d, labels: {test: helm}}
+                    spec:
+                      capacity: {storage: 10Gi}
+                      accessModes: [ReadWriteOnce]
+                      storageClassName: helm
+                      local: {path: %s}
+                      nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}
+                    """
+                            .formatted(i, lab.lab("exec", cluster, "mktemp", "-d", "-p", "/tmp")));
+        }
+    }
+
     /** Installs the chart, and does the work of a load balancer controller. Does not wait. */
     void install() {
         applyChart("install").success();
@@ -91,7 +119,7 @@ final class HelmRelease implements AutoCloseable {
                 "--subresource=status",
                 "--type=merge",
                 "--patch={\"status\": {\"loadBalancer\": {\"ingress\": [{\"ip\": \""
-                        + ADDRESS
+                        + address
                         + "\"}]}}}");
     }
 
@@ -109,11 +137,13 @@ final class HelmRelease implements AutoCloseable {
                                 "--namespace=" + NAMESPACE,
                                 "--values=" + directory.resolve("values.yaml")));
         arguments.addAll(List.of(options));
-        return lab.helm("alpha", arguments.toArray(String[]::new));
+        return lab.helm(cluster, arguments.toArray(String[]::new));
     }
 
     static String chart(String name) {
-        return LabFederation.ROOT.resolve("deploy/helm").resolve(name).toString();
+        return RELEASE.isEmpty()
+                ? LabFederation.ROOT.resolve("deploy/helm").resolve(name).toString()
+                : "%s/%s-%s.tgz".formatted(RELEASE, name, PortolanVersion.CURRENT);
     }
 
     /** Waits until exactly this many pods exist, all up to date and ready. */

@@ -124,9 +124,13 @@ final class LabFederation implements AutoCloseable {
 
     /** Returns the number of the control node that leads. */
     int leader() {
+        return Integer.parseInt(leaderName().replace("control-", ""));
+    }
+
+    String leaderName() {
         return Document.parse(portolan("nodes", "-o", "json").success()).items("nodes").stream()
                 .filter(node -> node.path("role").asText().equals("leader"))
-                .map(node -> Integer.valueOf(node.path("name").asText().replace("control-", "")))
+                .map(node -> node.path("name").asText())
                 .findFirst()
                 .orElseThrow();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.chaos.control.ResourceHistory;
 import dev.portolan.chaos.control.SoakOutcome;
+import dev.portolan.model.fixture.LabLayout;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The soak test of the whole product. Applications come and go beside a protected PostgreSQL, with
- * a fault every few minutes. {@code scripts/soak-story} runs it on a lab of its own, whose members
- * have not joined yet, and removes that lab.
+ * a fault every few minutes. {@code scripts/soak-story} runs it on four empty clusters, one of
+ * which gets the control nodes, and removes them.
  */
 @EndToEnd
 @Tag("long")
@@ -61,8 +62,9 @@ class SoakIT {
         void injectAndRepair() throws InterruptedException;
     }
 
-    SoakIT(LabFederation lab) {
+    SoakIT(LabFederation lab) throws IOException {
         this.lab = lab;
+        installControlCluster();
         processes = new LabProcesses(lab);
         String policy =
                 "rpo: %ds\n  backup: {location: offsite, interval: 30s}".formatted(RPO.toSeconds());
@@ -97,7 +99,7 @@ class SoakIT {
             violations.addAll(history.violations(killed));
             violations.forEach(System.out::println);
         }
-        for (int node = 1; node <= lab.controlNodes(); node++) {
+        for (String node : LabProcesses.CONTROL_NODES) {
             processes.series(node).stream()
                     .filter(series -> series.contains(APPLICATION_PREFIX))
                     .forEach(series -> violations.add("outlived its application: " + series));
@@ -110,6 +112,28 @@ class SoakIT {
                         violations)
                 .appendTo(Path.of("target", "soak.tsv"));
         assertThat(violations).isEmpty();
+    }
+
+    /**
+     * With this {@code electionTimeout}, the pause in which the test measures a heap starts no
+     * election. This {@code history} is full after the warm-up. The JVM has the chart's options.
+     */
+    private void installControlCluster() throws IOException {
+        var release =
+                new HelmRelease(
+                        lab,
+                        LabProcesses.HOST,
+                        LabLayout.HOME,
+                        "statefulset/portolan",
+                        """
+                        engine: embedded
+                        embedded: {storageClass: helm}
+                        resources: {requests: {cpu: 100m}}
+                        settings: {control: {electionTimeout: 10s, history: 1000}}
+                        """);
+        release.createVolumes(LabProcesses.CONTROL_NODES.size());
+        release.install();
+        release.awaitPods(LabProcesses.CONTROL_NODES.size());
     }
 
     private void installAgents(LabPrograms programs, String... options) throws IOException {
@@ -170,10 +194,10 @@ class SoakIT {
      * Kills only the first leader and gamma, so that the other processes live for the whole run.
      */
     private void soak() throws IOException, InterruptedException {
-        String firstLeader = "control-" + lab.leader();
+        String firstLeader = lab.leaderName();
         List<Fault> faults =
                 List.of(
-                        () -> cutPower(firstLeader),
+                        () -> kill(firstLeader),
                         this::isolatePrimary,
                         () -> cutPower("gamma"),
                         () -> outage("kill beta apiserver", "revive beta"),
@@ -221,6 +245,14 @@ class SoakIT {
     private void endHealthyPhase() {
         violations.addAll(processes.failuresSince(healthySince));
         healthySince = Instant.MAX;
+    }
+
+    /** The kubelet restarts the control node. */
+    private void kill(String node) throws InterruptedException {
+        System.out.println(Instant.now() + " kill " + node);
+        killed.add(node);
+        processes.kill(node);
+        Thread.sleep(OUTAGE);
     }
 
     private void cutPower(String name) throws InterruptedException {
