@@ -69,6 +69,9 @@
          builds of one working tree side by side. -->
     <portolan.target>target</portolan.target>
 
+    <!-- One JVM compiles all modules of a build. This file has its address. -->
+    <portolan.javac.address>${maven.multiModuleProjectDirectory}/${portolan.target}/javac-${session.request.startTime.time}</portolan.javac.address>
+
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
     <!-- Test JVMs are too short-lived to repay the optimising compiler (C2), which doubles their CPU time. -->
@@ -1045,12 +1048,12 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <!-- This makes the plugin warn that it ignores the toolchain, so .mvn/jvm.config turns off its warnings. -->
+            <executable>${maven.multiModuleProjectDirectory}/.mvn/javac/javac</executable>
             <parameters>true</parameters>
             <showWarnings>false</showWarnings>
             <compilerArgs>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-Xms256m</arg>
+              <arg>-J-Dserver=${portolan.javac.address}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -1214,6 +1217,24 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>compile-server</id>
+            <inherited>false</inherited>
+            <phase>initialize</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <async>true</async>
+              <!-- The toolchain's. -->
+              <executable>java</executable>
+              <arguments>
+                <argument>@${project.basedir}/.mvn/javac/jvm.options</argument>
+                <argument>${project.basedir}/.mvn/javac/CompileServer.java</argument>
+                <argument>${portolan.javac.address}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>test-summary</id>
             <phase>verify</phase>
             <goals>
@@ -1328,16 +1349,6 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:${portolan.lint}</arg>
                 <arg>-Werror</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
