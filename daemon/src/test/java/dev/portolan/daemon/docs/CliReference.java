@@ -5,9 +5,13 @@ import dev.portolan.daemon.Portolan;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +23,11 @@ final class CliReference {
     /** The number of commands that must share an option for the page to describe it only once. */
     private static final int COMMON_FROM = 20;
 
+    /** The length from which a repeated description is replaced by a reference to the first. */
+    private static final int REFER_FROM = 40;
+
+    private static final int WIDTH = 120;
+
     private CliReference() {}
 
     static MarkdownPage render() {
@@ -27,7 +36,8 @@ final class CliReference {
                         .block(
                                 """
                                 # Command line
-                                This page has the `--help` of every command. In a checkout, `./portolan` also runs the [benchmarks](../../benchmarks/README.md)
+                                This page has the `--help` of every command, with only the required and repeatable options in its usage line.
+                                In a checkout, `./portolan` also runs the [benchmarks](../../benchmarks/README.md)
                                 and the [chaos tests](../../chaos-tests/README.md).
                                 """);
         page.block(
@@ -49,7 +59,7 @@ final class CliReference {
         CommandLine root =
                 Portolan.commandLine()
                         .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
-                        .setUsageHelpWidth(120)
+                        .setUsageHelpWidth(WIDTH)
                         .setUsageHelpLongOptionsMaxWidth(32);
         Map<String, List<OptionSpec>> common =
                 descendants(root)
@@ -61,15 +71,17 @@ final class CliReference {
         page.block(
                 """
                 ## Common options
-                Most commands take these options. The usage line of each shows which.
+                Most commands take these options. A command's `--help` shows which.
                 """);
-        page.block(text(optionList(root, common.values().stream().map(List::getFirst).toList())));
+        List<OptionSpec> options = common.values().stream().map(List::getFirst).toList();
+        page.block(text(argumentList(root, List.of(), options)));
         page.block("## Commands")
                 .block(
                         root.getSubcommands().keySet().stream()
                                 .map(name -> "[%s](#portolan-%1$s)".formatted(name))
                                 .collect(Collectors.joining(", ")));
-        descendants(root).forEach(command -> addCommand(page, command, common.keySet()));
+        Map<String, String> firstUses = new HashMap<>();
+        descendants(root).forEach(command -> addCommand(page, command, common.keySet(), firstUses));
         return page;
     }
 
@@ -79,35 +91,62 @@ final class CliReference {
                 .flatMap(command -> Stream.concat(Stream.of(command), descendants(command)));
     }
 
-    private static String meaning(OptionSpec option) {
-        return option.longestName() + " " + String.join(" ", option.description());
+    private static String label(ArgSpec argument) {
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
     }
 
+    private static String meaning(ArgSpec argument) {
+        return label(argument) + " " + String.join(" ", argument.description());
+    }
+
+    /** Adds a command. {@code firstUses} has the command that describes each meaning. */
     private static void addCommand(
-            MarkdownPage page, CommandLine command, Collection<String> common) {
+            MarkdownPage page,
+            CommandLine command,
+            Collection<String> common,
+            Map<String, String> firstUses) {
         String name = command.getCommandSpec().qualifiedName();
+        var parameters = new ArrayList<>(command.getCommandSpec().positionalParameters());
+        var options = new ArrayList<>(command.getCommandSpec().options());
+        options.removeIf(option -> common.contains(meaning(option)));
+        Map<String, List<String>> repeated = new TreeMap<>();
+        for (ArgSpec argument : command.getCommandSpec().args()) {
+            String meaning = meaning(argument);
+            if (argument.hidden()
+                    || common.contains(meaning)
+                    || String.join(" ", argument.description()).length() < REFER_FROM) {
+                continue;
+            }
+            String first = firstUses.putIfAbsent(meaning, name);
+            if (first != null && !first.equals(name)) {
+                repeated.computeIfAbsent(first, key -> new ArrayList<>()).add(label(argument));
+                parameters.removeIf(other -> meaning(other).equals(meaning));
+                options.removeIf(other -> meaning(other).equals(meaning));
+            }
+        }
+        var body = new StringBuilder(synopsis(command));
         Help help = command.getHelp();
-        List<OptionSpec> own =
-                command.getCommandSpec().options().stream()
-                        .filter(option -> !common.contains(meaning(option)))
-                        .toList();
+        body.append(help.description()).append(argumentList(command, parameters, options));
+        repeated.forEach((first, labels) ->
+                body.append("      %s: as for %s.\n".formatted(String.join(", ", labels), first)));
         page.block("#".repeat(name.split(" ", -1).length) + " " + name);
-        page.block(
-                text(
-                        help.fullSynopsis()
-                                + help.description()
-                                + help.parameterList()
-                                + optionList(command, own)
-                                + help.footer()));
+        page.block(text(body + help.footer()));
     }
 
-    private static String optionList(CommandLine command, List<OptionSpec> options) {
+    /** Returns the usage line without the optional options, which the list below it repeats. */
+    private static String synopsis(CommandLine command) {
+        // At the usual width, picocli breaks the line inside an option.
+        command.getCommandSpec().usageMessage().width(2_000);
+        String line = command.getHelp().synopsis(0).strip();
+        command.getCommandSpec().usageMessage().width(WIDTH);
+        return "Usage: " + line.replaceAll(" \\[-\\S*](?= |$)", "") + "\n";
+    }
+
+    private static String argumentList(
+            CommandLine command, List<PositionalParamSpec> parameters, List<OptionSpec> options) {
         Help help = command.getHelp();
-        Help.Layout layout =
-                help.createDefaultLayout(
-                        options,
-                        command.getCommandSpec().positionalParameters(),
-                        help.colorScheme());
+        Help.Layout layout = help.createDefaultLayout(options, parameters, help.colorScheme());
+        layout.addPositionalParameters(parameters, help.parameterLabelRenderer());
         layout.addOptions(options, help.parameterLabelRenderer());
         return layout.toString();
     }

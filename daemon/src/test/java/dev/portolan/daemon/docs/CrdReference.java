@@ -7,10 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
+import dev.portolan.model.resource.ResourceType;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,6 +33,12 @@ final class CrdReference {
                     "maxLength",
                     "pattern");
 
+    /** The length of a field's schema, as JSON, from which a repetition refers to the first. */
+    private static final int REFER_FROM = 160;
+
+    /** The place at which the page describes each long schema of a field. */
+    private final Map<JsonNode, String> firstUses = new HashMap<>();
+
     private CrdReference() {}
 
     static MarkdownPage render(Path directory) throws IOException {
@@ -48,13 +57,14 @@ final class CrdReference {
         definitions.setAll(
                 (ObjectNode) yaml.readTree(directory.resolve("generated/records.yaml").toFile()));
         inlineUnshared(crds, definitions);
+        var reference = new CrdReference();
         var page =
                 new MarkdownPage()
                         .block(
                                 """
                                 # Custom resources
-                                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions,
-                                and also the fields inside each field of a status, and those of the [internal kinds](api-conventions.md#internal-kinds).
+                                This page lists the kinds that Portolan adds to Kubernetes, with the fields of those in `portolan.dev`. `kubectl explain KIND` shows the same descriptions,
+                                and also the fields inside each field of a status, of the [internal kinds](api-conventions.md#internal-kinds), and of other projects' kinds.
                                 In a field's path, `[]` stands for each item of a list, and `*` for each value of a map.
                                 """);
         page.table("Kind", "API group", "Versions", "Scope", "Short names");
@@ -76,13 +86,12 @@ final class CrdReference {
                             .filter(version -> version.path("storage").asBoolean())
                             .findFirst()
                             .orElseThrow();
-            String heading = "## " + crd.at("/names/kind").asText();
+            String kind = crd.at("/names/kind").asText();
             JsonNode schema = stored.requiredAt("/schema/openAPIV3Schema");
-            if (values(crd.at("/names/categories")).contains("portolan-internal")) {
-                page.block(heading)
-                        .block("An internal kind. " + schema.get("description").asText());
+            if (crd.path("group").asText().equals(ResourceType.PORTOLAN_GROUP)) {
+                reference.addSchema(page, "## ", kind, schema);
             } else {
-                addSchema(page, heading, schema);
+                page.block("## " + kind).block(schema.path("description").asText());
             }
         }
         page.block("## Shared types");
@@ -93,7 +102,7 @@ final class CrdReference {
         do {
             String text = page.toString();
             linked = missing.keySet().stream().filter(name -> text.contains(link(name))).toList();
-            linked.forEach(name -> addSchema(page, "### " + name, missing.remove(name)));
+            linked.forEach(name -> reference.addSchema(page, "### ", name, missing.remove(name)));
         } while (!linked.isEmpty());
         return page;
     }
@@ -117,33 +126,44 @@ final class CrdReference {
                 : node.valueStream().flatMap(CrdReference::references);
     }
 
-    private static void addSchema(MarkdownPage page, String heading, JsonNode schema) {
-        page.block(heading).block(schema.path("description").asText());
+    private void addSchema(MarkdownPage page, String level, String heading, JsonNode schema) {
+        page.block(level + heading).block(schema.path("description").asText());
         if (!schema.has("properties")) {
             page.block("Type: " + type(schema));
         }
         page.table("Field", "Type", "Description");
-        addFields(page, "", schema);
+        addFields(page, heading, "", schema);
     }
 
-    private static void addFields(MarkdownPage page, String parent, JsonNode schema) {
+    private void addFields(MarkdownPage page, String heading, String parent, JsonNode schema) {
         List<String> required =
                 schema.path("required").valueStream().map(JsonNode::asText).toList();
         schema.path("properties")
                 .forEachEntry((name, field) -> {
                     String path = parent.isEmpty() ? name : parent + "." + name;
-                    page.row(
-                            code(path),
-                            type(field) + (required.contains(name) ? "; required" : ""),
-                            field.path("description").asText());
-                    if (!parent.equals("status")) {
-                        addFields(page, path, field);
+                    String type = type(field) + (required.contains(name) ? "; required" : "");
+                    String description = field.path("description").asText();
+                    if (parent.equals("status")) {
+                        page.row(code(path), type, description);
+                    } else if (path.matches("spec|status")
+                            && field.has("properties")
+                            && description.matches("[^.,]*\\.")) {
+                        // One clause only sums up the rows that follow.
+                        addFields(page, heading, path, field);
+                    } else if (firstUses.containsKey(field)) {
+                        page.row(code(path), type, "See " + firstUses.get(field) + ".");
+                    } else {
+                        if (field.toString().length() >= REFER_FROM) {
+                            firstUses.put(field, code(path) + " in " + link(heading));
+                        }
+                        page.row(code(path), type, description);
+                        addFields(page, heading, path, field);
                     }
                 });
         if (schema.has("items")) {
-            addFields(page, parent + "[]", schema.get("items"));
+            addFields(page, heading, parent + "[]", schema.get("items"));
         } else if (schema.has("additionalProperties")) {
-            addFields(page, parent + ".*", schema.get("additionalProperties"));
+            addFields(page, heading, parent + ".*", schema.get("additionalProperties"));
         }
     }
 

@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Generates the gRPC reference from the proto files: a table of methods for each service, and the
- * commented definition of each message. It reads the text, because compiled descriptors lack
- * comments.
+ * commented fields of each message. It reads the text, because compiled descriptors lack comments.
  */
 final class GrpcReference {
     private static final String COMMENT = "(?m)((?:^ *//.*\\n)*)";
@@ -58,10 +57,17 @@ final class GrpcReference {
                             method.group(5) + link(method.group(6)),
                             uncomment(method.group(1)));
                 }
-            } else {
-                page.block("```proto\n" + definition.group(2) + "\n```");
+            } else if (!definition.group(2).endsWith("{}")) {
+                page.block("```proto\n" + fields(definition.group(2)) + "```");
             }
         }
+    }
+
+    /** Returns the body of a definition without the field numbers, which only stubs need. */
+    private static String fields(String definition) {
+        return definition
+                .substring(definition.indexOf('\n') + 1, definition.lastIndexOf('}'))
+                .replaceAll("(?m)^  | = \\d+(?=;$)", "");
     }
 
     private static String uncomment(String comment) {

@@ -155,8 +155,7 @@ final class SettingsReference {
                 Pattern.compile("@param " + component.getName() + " (.)(.*?) *(@param|$)")
                         .matcher(javadoc);
         assertThat(tag.find()).as("@param %s of %s", component.getName(), owner).isTrue();
-        return tag.group(1).toUpperCase(Locale.ROOT)
-                + tag.group(2).replaceAll("\\{@code (.*?)}", "`$1`")
-                + ".";
+        String text = (tag.group(1) + tag.group(2)).replaceAll("\\{@code (.*?)}", "`$1`");
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1) + ".";
     }
 }
