@@ -14,6 +14,10 @@
   <name>Portolan :: replication</name>
   <description>Volumes for disaster recovery: groups, generations, engines, movers, epochs.</description>
 
+  <properties>
+    <portolan.it.forks>3</portolan.it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -15,6 +15,10 @@
   <name>Portolan :: dns :: plugins</name>
   <description>The built-in DNS plugins and the server assembled from them.</description>
 
+  <properties>
+    <portolan.it.forks>2</portolan.it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -175,9 +175,12 @@ public final class Portolan {
         return arguments.length > 0 && arguments[0].equals("dns");
     }
 
-    /** Returns the command line with all subcommands. It prints failures without a stack trace. */
-    public static CommandLine commandLine() {
-        return commandLine(COMMANDS, new FailureReporter());
+    /**
+     * Returns the command line with the subcommands that these arguments need; without arguments,
+     * with all. It prints failures without a stack trace.
+     */
+    public static CommandLine commandLine(String... arguments) {
+        return commandLine(commandsToLoad(arguments), new FailureReporter());
     }
 
     /**

@@ -21,6 +21,7 @@ import dev.portolan.simulator.journal.PodJournalWriter;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ import java.util.List;
 
 /** Tests {@code portolan dr} against a running federation of simulated members. */
 @Timeout(200)
+@Tag("slow")
 class DrCommandIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 39;

@@ -37,10 +37,10 @@ class HelpTest {
     @MethodSource("commands")
     void printsUsage(List<String> command) {
         StringWriter out = new StringWriter();
-        List<String> arguments = new ArrayList<>(command);
-        arguments.add("--help");
-        CommandLine commandLine = Portolan.commandLine().setOut(new PrintWriter(out));
-        assertThat(commandLine.execute(arguments.toArray(String[]::new))).isZero();
+        String[] arguments =
+                Stream.concat(command.stream(), Stream.of("--help")).toArray(String[]::new);
+        CommandLine commandLine = Portolan.commandLine(arguments).setOut(new PrintWriter(out));
+        assertThat(commandLine.execute(arguments)).isZero();
         assertThat(out.toString())
                 .contains(
                         "Usage: "

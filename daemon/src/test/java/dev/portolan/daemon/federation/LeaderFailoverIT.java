@@ -13,6 +13,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.Record;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * Tests the loss of the leader in a federation with three control nodes and two member clusters.
  */
 @Timeout(200)
+@Tag("slow")
 class LeaderFailoverIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int NETWORK_OCTET = 34;

@@ -38,6 +38,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -233,6 +234,7 @@ class PullAgentIT {
     }
 
     @Test
+    @Tag("slow")
     void aRevokedAgentLosesItsTunnelsAndReturnsWithANewToken() {
         var registry = new MemberRegistry(federation.client());
         var revoker = new CertificateRevoker(registry);
@@ -255,6 +257,7 @@ class PullAgentIT {
     }
 
     @Test
+    @Tag("slow")
     void theAgentFollowsARotationAndReturnsAfterOneThatItHasMissed() {
         var files = new AuthorityFiles(federation.pkiDirectory());
         Authority second = files.read().rotate(Instant.now());

@@ -45,6 +45,7 @@ import java.util.Set;
  * planner wants, and after each step no full pass may find anything left to do.
  */
 @Tag("seeded")
+@Tag("slow")
 class PropagationOracleTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final int STEPS = 40;

@@ -2,6 +2,7 @@ package dev.portolan.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,6 +33,7 @@ class FencingSimulationTest {
 
     @Test
     @Timeout(120)
+    @Tag("slow")
     void noMistakeLosesMoreThanItsGrantSays() {
         List<String> reasons = new ArrayList<>();
         for (long seed = 0; seed < SEEDS; seed++) {
