@@ -109,6 +109,15 @@ public final class ApiErrors {
         return new FailureStatus(500, "InternalError", "Internal error occurred: " + detail);
     }
 
+    /** Returns the answer to a write that may have taken effect. */
+    public static FailureStatus outcomeUnknown(String detail) {
+        return new FailureStatus(
+                504,
+                "Timeout",
+                "the change may or may not have been made; read the object before trying again: "
+                        + detail);
+    }
+
     /** Maps a store error to a Status. */
     public static FailureStatus fromStoreException(StoreException e) {
         String message = String.valueOf(e.getMessage());
@@ -119,13 +128,7 @@ public final class ApiErrors {
                                     "ServiceUnavailable",
                                     "the request had no effect: " + message)
                             .withRetryAfter(RETRY_SECONDS);
-            case AMBIGUOUS ->
-                    new FailureStatus(
-                            504,
-                            "Timeout",
-                            "the change may or may not have been made; read the object before"
-                                    + " trying again: "
-                                    + message);
+            case AMBIGUOUS -> outcomeUnknown(message);
             case EXPIRED ->
                     expired(
                             "The resourceVersion for the provided watch or list is too old: "

@@ -11,6 +11,7 @@ import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.api.query.ListPage;
 import dev.portolan.api.schema.StoredCrd;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ControlState;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.placement.Placement;
@@ -18,6 +19,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.OrphanFinalizer;
 import dev.portolan.model.workload.WorkloadRef;
@@ -128,6 +130,13 @@ final class DeleteHandler {
                 if (e.status().code() != 404) {
                     throw e;
                 }
+            } catch (StoreException e) {
+                if (deleted.isEmpty() || options.dryRun() || e.isRefusal()) {
+                    throw e;
+                }
+                throw new ApiException(
+                        ApiErrors.outcomeUnknown(
+                                "some of the objects are deleted: " + e.getMessage()));
             }
         }
         ListPage result = new ListPage(page.revision(), deleted, page.next(), page.remaining());
@@ -168,7 +177,7 @@ final class DeleteHandler {
             }
             List<String> warnings = new ArrayList<>(protectedData.forDeletionOf(key));
             warnings.addAll(pipeline.warnOfDeletion(request, current.content()));
-            Optional<Deletion> deletion = tryDelete(current, finalizers, options);
+            Optional<Deletion> deletion = tryDelete(current, finalizers, options, request.caller());
             if (deletion.isPresent()) {
                 warnings.forEach(ResponseWarnings::add);
                 return deletion.get();
@@ -178,7 +187,10 @@ final class DeleteHandler {
     }
 
     private Optional<Deletion> tryDelete(
-            StoredObject current, List<String> finalizers, DeleteOptions options) {
+            StoredObject current,
+            List<String> finalizers,
+            DeleteOptions options,
+            UserIdentity caller) {
         boolean isNamespace = current.key().type().equals(ResourceType.NAMESPACES);
         if (options.dryRun()) {
             return Optional.of(
@@ -199,7 +211,10 @@ final class DeleteHandler {
                 store.tryReplace(
                         current, isNamespace ? withTerminatingPhase(markedContent) : markedContent);
         if (isNamespace && marked.isPresent()) {
-            return Optional.of(namespaceDeleter.deleteWithContents(marked.get()));
+            // The namespace controller needs the failure, so that it tries again.
+            return caller.equals(UserIdentity.GARBAGE_COLLECTOR)
+                    ? marked.map(namespaceDeleter::deleteWithContents)
+                    : marked.map(namespaceDeleter::sweepAfterWrite);
         }
         return marked.map(Deletion.Terminating::new);
     }

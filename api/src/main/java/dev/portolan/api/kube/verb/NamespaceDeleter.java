@@ -1,6 +1,6 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -8,7 +8,11 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -24,6 +28,8 @@ import java.util.function.BooleanSupplier;
  * attempt 0 prefers this node's local copy; reads after a conflict are linearizable.
  */
 final class NamespaceDeleter {
+    private static final Logger LOG = LoggerFactory.getLogger(NamespaceDeleter.class);
+
     /**
      * Repeated sweeps catch objects that controllers created while the namespace was being emptied.
      */
@@ -73,6 +79,22 @@ final class NamespaceDeleter {
         return removeIfEmpty(namespace);
     }
 
+    /**
+     * Sweeps for a request that has already written. An error would tell its client that nothing
+     * has happened, so a sweep that fails is left to the namespace controller.
+     */
+    DeleteHandler.Deletion sweepAfterWrite(StoredObject namespace) {
+        try {
+            return deleteWithContents(namespace);
+        } catch (StoreException | ApiException e) {
+            LOG.info(
+                    "event=namespace-sweep-deferred namespace={} reason=\"{}\"",
+                    namespace.key().name(),
+                    e.getMessage());
+            return new DeleteHandler.Deletion.Terminating(namespace);
+        }
+    }
+
     /** Implements {@link VerbDispatcher#deleteAll}. */
     boolean deleteAll(ResourceType type, BooleanSupplier stillWanted) {
         List<StoredObject> objects =
@@ -98,13 +120,13 @@ final class NamespaceDeleter {
             return;
         }
         ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, namespace.name());
-        access.readForAttempt(key, 0)
+        access.readLocal(key)
                 .filter(object -> ObjectFields.isTerminating(object.content()))
                 .filter(_ ->
                         objectsIn(namespace).stream()
                                 .allMatch(object ->
                                         ObjectFields.finalizers(object.content()).isEmpty()))
-                .ifPresent(this::deleteWithContents);
+                .ifPresent(this::sweepAfterWrite);
     }
 
     private DeleteHandler.Deletion removeIfEmpty(StoredObject marked) {
@@ -129,7 +151,7 @@ final class NamespaceDeleter {
             latest = access.readForAttempt(key, 1).orElse(null);
         }
         if (latest != null) {
-            throw ApiErrors.staleResourceVersion(key);
+            return new DeleteHandler.Deletion.Terminating(latest);
         }
         // Another request or a controller has finished the deletion.
         return new DeleteHandler.Deletion.Removed(marked);

@@ -160,7 +160,8 @@ final class UpdateHandler {
         if (current.key().type().equals(ResourceType.NAMESPACES)
                 && ObjectFields.isTerminating(next)) {
             Optional<StoredObject> replaced = store.tryReplace(current, next);
-            namespaceDeleter.finishDeletion(Namespace.of(current.key().name()));
+            replaced.ifPresent(
+                    _ -> namespaceDeleter.finishDeletion(Namespace.of(current.key().name())));
             return replaced;
         }
         if (ObjectFields.isTerminating(next) && ObjectFields.finalizers(next).isEmpty()) {

@@ -235,7 +235,11 @@ final class MemberPodHandler {
             ObjectNode body =
                     Json.object("v1", "DeleteOptions").put("propagationPolicy", "Background");
             body.putObject("preconditions").put("uid", entry.object().content().uid());
-            ports.objects().delete(pod.member(), pod.key(), Document.wrap(body));
+            try {
+                ports.objects().delete(pod.member(), pod.key(), Document.wrap(body));
+            } catch (MemberException e) {
+                throw ViewErrors.ofWrite(e, options.dryRun());
+            }
             LiveObjects.logAct(request, "delete", pod.member(), pod.key());
         }
         return ApiResponse.json(200, entry.named(request.name()).render());
@@ -268,7 +272,12 @@ final class MemberPodHandler {
                         pod,
                         eviction,
                         Optional.empty());
-        MemberObjectSource.Reply reply = evictor.evict(current, pod, eviction);
+        MemberObjectSource.Reply reply;
+        try {
+            reply = evictor.evict(current, pod, eviction);
+        } catch (MemberException e) {
+            throw ViewErrors.ofWrite(e, options.dryRun());
+        }
         if (!reply.isSuccess()) {
             throw ViewErrors.of(current.member(), reply);
         }

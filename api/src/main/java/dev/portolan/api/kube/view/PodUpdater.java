@@ -9,11 +9,13 @@ import dev.portolan.api.kube.verb.DynamicAdmissionStage;
 import dev.portolan.api.kube.verb.PatchHandler;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.protocol.ApiErrors;
+import dev.portolan.api.protocol.ApiException;
 import dev.portolan.api.protocol.ApiResponse;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.protocol.ResponseWarnings;
 import dev.portolan.interpreters.patch.JsonMergePatch;
 import dev.portolan.interpreters.patch.PatchResult;
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.resource.Document;
@@ -101,14 +103,7 @@ record PodUpdater(
             Document result = patched(shown, patch);
             patch.withObject("/metadata")
                     .put("resourceVersion", current.content().text("metadata", "resourceVersion"));
-            MemberObjectSource.Reply reply =
-                    live.objects()
-                            .patch(
-                                    pod.member(),
-                                    pod.key(),
-                                    request.subresource(),
-                                    Document.wrap(patch),
-                                    request.isDryRun());
+            MemberObjectSource.Reply reply = send(request, pod, patch);
             if (reply.isSuccess()) {
                 return respond(
                         request,
@@ -225,6 +220,22 @@ record PodUpdater(
         }
     }
 
+    private MemberObjectSource.Reply send(
+            ResourceRequest request, ViewEntry.Origin pod, ObjectNode patch)
+            throws InterruptedException {
+        try {
+            return live.objects()
+                    .patch(
+                            pod.member(),
+                            pod.key(),
+                            request.subresource(),
+                            Document.wrap(patch),
+                            request.isDryRun());
+        } catch (MemberException e) {
+            throw ViewErrors.ofWrite(e, request.isDryRun());
+        }
+    }
+
     private ApiResponse respond(
             ResourceRequest request,
             PodChange change,
@@ -248,7 +259,11 @@ record PodUpdater(
                 poll < MAX_CACHE_POLLS && revision.equals(entry.object().revision());
                 poll++) {
             Thread.sleep(CACHE_POLL_INTERVAL);
-            revision = reads.cachedRevision(request, entry.object().key());
+            try {
+                revision = reads.cachedRevision(request, entry.object().key());
+            } catch (ApiException _) {
+                break; // The member has the change, so the client must not repeat it.
+            }
         }
         return ApiResponse.json(200, ResponseJson.renderAt(result, revision));
     }

@@ -25,6 +25,16 @@ final class ViewErrors {
                 : ApiErrors.badRequest("member " + failure.getMessage());
     }
 
+    /** Returns the error for a write. Without a clear answer, the member may have made it. */
+    static ApiException ofWrite(MemberException failure, boolean dryRun) {
+        boolean isUnclear =
+                failure.reason() == MemberException.Reason.UNREACHABLE
+                        || failure.reason() == MemberException.Reason.SERVER_ERROR;
+        return isUnclear && !dryRun
+                ? new ApiException(ApiErrors.outcomeUnknown("member " + failure.getMessage()))
+                : of(failure);
+    }
+
     /** Passes on a member's refusal, by whose code and causes clients decide to retry. */
     static ApiException of(ClusterName member, MemberObjectSource.Reply refusal) {
         Document status = refusal.body();

@@ -55,6 +55,9 @@ final class FakeMembers implements MemberObjectSource {
     final List<ResourceKey> deleted = new CopyOnWriteArrayList<>();
     final List<Document> writes = new CopyOnWriteArrayList<>();
 
+    /** Whether writes take effect, and then time out. */
+    volatile boolean losesAnswers;
+
     /** The status codes of the next writes, after which they succeed. */
     final Queue<Integer> refusals = new ConcurrentLinkedQueue<>();
 
@@ -229,6 +232,7 @@ final class FakeMembers implements MemberObjectSource {
     @Override
     public void delete(ClusterName member, ResourceKey key, Document options) {
         deleted.add(key);
+        loseAnswerIfAsked();
     }
 
     @Override
@@ -248,7 +252,14 @@ final class FakeMembers implements MemberObjectSource {
 
     private Reply answer(Document write) {
         writes.add(write);
+        loseAnswerIfAsked();
         return new Reply(refusals.isEmpty() ? 200 : refusals.remove(), write);
+    }
+
+    private void loseAnswerIfAsked() {
+        if (losesAnswers) {
+            throw MemberException.unreachable(new ClusterName("alpha"), "timed out");
+        }
     }
 
     private MemberStream open(PodStreams.Request request) {

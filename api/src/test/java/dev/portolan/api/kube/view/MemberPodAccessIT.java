@@ -394,6 +394,16 @@ class MemberPodAccessIT {
     }
 
     @Test
+    void aWriteWhoseAnswerIsLostMayHaveTakenEffect() {
+        view.allowPlace("memberclusters", "alpha");
+        members.losesAnswers = true;
+
+        assertThat(evict("web.alpha", DRY_RUN)).isEqualTo(503);
+        assertThat(evict("web.alpha")).isEqualTo(504);
+        assertThat(status(ANN, "DELETE", PODS + "/web.alpha")).isEqualTo(504);
+    }
+
+    @Test
     void anEphemeralContainerNeedsItsOwnPermissionAndPassesAdmission() {
         view.allowPlace("memberclusters", "alpha");
         assertThat(debug("web.alpha", "good")).isEqualTo(403);
