@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -80,6 +82,7 @@ class SoakIT {
     @Test
     void staysFlatAndQuiet(@TempDir Path directory) throws Exception {
         try (var programs = new LabPrograms(lab, directory)) {
+            fillLogCaches(directory.resolve("ballast"));
             installAgents(programs);
             LabFederation.inEachMember(member -> lab.join(member).success());
             startBucket(programs);
@@ -134,6 +137,20 @@ class SoakIT {
         release.createVolumes(LabProcesses.CONTROL_NODES.size());
         release.install();
         release.awaitPods(LabProcesses.CONTROL_NODES.size());
+    }
+
+    /**
+     * Each control node keeps the last 16 MiB of the Raft log in memory. The soak's own writes
+     * would fill that only after the warm-up, and look like a leak.
+     */
+    private void fillLogCaches(Path file) throws IOException {
+        byte[] ballast = new byte[700_000];
+        new Random(1).nextBytes(ballast);
+        Files.write(file, ballast);
+        for (int i = 0; i < 25; i++) {
+            lab.control().run("delete", "configmap/ballast", "--ignore-not-found");
+            lab.control().run("create", "configmap", "ballast", "--from-file=" + file);
+        }
     }
 
     private void installAgents(LabPrograms programs, String... options) throws IOException {
