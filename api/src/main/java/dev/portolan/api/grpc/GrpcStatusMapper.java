@@ -5,10 +5,10 @@ import com.google.protobuf.Any;
 import com.google.rpc.Status;
 
 import dev.portolan.api.flow.ThrottledException;
-import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.grpc.placement.v1.PlacementDecision;
 import dev.portolan.model.net.GrpcStatusMessage;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.StoreException;
 
 import io.vertx.core.MultiMap;
@@ -49,7 +49,8 @@ final class GrpcStatusMapper {
             addPushback(response.trailers(), throttled);
         }
         String message =
-                FailureStatus.abbreviate(String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH);
+                MessageText.abbreviateMiddle(
+                        String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH);
         if (status == GrpcStatus.INTERNAL) {
             LOG.error("event=grpc-call-failed", failure);
             message = "internal server error; see the server log";
@@ -70,7 +71,7 @@ final class GrpcStatusMapper {
                 Status.newBuilder()
                         .setCode(status.code)
                         .setMessage(
-                                FailureStatus.abbreviate(
+                                MessageText.abbreviateMiddle(
                                         String.valueOf(unplaced.getMessage()),
                                         MAX_DETAIL_TEXT_LENGTH))
                         .addDetails(Any.pack(decision))
@@ -87,7 +88,7 @@ final class GrpcStatusMapper {
             result =
                     decision.toBuilder()
                             .setReason(
-                                    FailureStatus.abbreviate(
+                                    MessageText.abbreviateMiddle(
                                             decision.getReason(), MAX_DETAIL_TEXT_LENGTH))
                             .clearVerdicts()
                             .addAllVerdicts(Iterables.limit(decision.getVerdictsList(), kept / 2))

@@ -3,6 +3,7 @@ package dev.portolan.api.protocol;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.view.MemberStream;
 
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ public sealed interface ApiResponse {
 
         static Header warning(String text) {
             String line =
-                    FailureStatus.abbreviate(text, MAX_WARNING_LENGTH)
+                    MessageText.abbreviateMiddle(text, MAX_WARNING_LENGTH)
                             .replaceAll("[\\t\\r\\n]+", " ")
                             .replaceAll("[^ -~]", "?")
                             .replace("\\", "\\\\")

@@ -5,6 +5,8 @@ import static dev.portolan.api.protocol.ResponseJson.putUnlessEmpty;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.resource.MessageText;
+
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 import java.util.List;
@@ -42,19 +44,8 @@ public record FailureStatus(
     private static final int MAX_MESSAGE_LENGTH = 32 * 1024;
 
     public FailureStatus {
-        message = abbreviate(message, MAX_MESSAGE_LENGTH);
+        message = MessageText.abbreviateMiddle(message, MAX_MESSAGE_LENGTH);
         causes = causes.stream().limit(MAX_CAUSES).toList();
-    }
-
-    /**
-     * Shortens a text by removing its middle, because messages quote the input first and explain
-     * last.
-     */
-    public static String abbreviate(String text, int maxLength) {
-        int half = (maxLength - 3) / 2;
-        return text.length() <= maxLength
-                ? text
-                : text.substring(0, half) + "..." + text.substring(text.length() - half);
     }
 
     public FailureStatus(int code, String reason, String message) {

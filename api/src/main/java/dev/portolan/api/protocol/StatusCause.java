@@ -1,5 +1,7 @@
 package dev.portolan.api.protocol;
 
+import dev.portolan.model.resource.MessageText;
+
 /**
  * One field error in the {@code details.causes} of a Kubernetes Status. Long texts are abbreviated.
  *
@@ -11,8 +13,8 @@ public record StatusCause(String reason, String field, String message) {
     private static final int MAX_LENGTH = 2048;
 
     public StatusCause {
-        field = FailureStatus.abbreviate(field, MAX_LENGTH);
-        message = FailureStatus.abbreviate(message, MAX_LENGTH);
+        field = MessageText.abbreviateMiddle(field, MAX_LENGTH);
+        message = MessageText.abbreviateMiddle(message, MAX_LENGTH);
     }
 
     public static StatusCause invalid(String field, String message) {

@@ -8,12 +8,12 @@ import dev.portolan.api.body.RequestBodyParser;
 import dev.portolan.api.kube.KubernetesApi;
 import dev.portolan.api.protocol.ApiRequest;
 import dev.portolan.api.protocol.ApiResponse;
-import dev.portolan.api.protocol.FailureStatus;
 import dev.portolan.api.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.compat.kubefed.sync.KubeFedAdmission;
 import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -155,7 +155,7 @@ public final class ApiFuzzTarget {
 
     private static AssertionError finding(String problem, ApiRequest request) {
         return new AssertionError(
-                FailureStatus.abbreviate(
+                MessageText.abbreviateMiddle(
                         "%s after %s %s %s (%s) %s"
                                 .formatted(
                                         problem,

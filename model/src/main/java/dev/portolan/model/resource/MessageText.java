@@ -12,7 +12,7 @@ public final class MessageText {
     private static final String ELLIPSIS = "...";
 
     /** Leaves room for a prefix within {@link #MAX_CHARACTERS}. */
-    private static final int MAX_END_CHARACTERS = 800;
+    private static final int MAX_CHARACTERS_AFTER_PREFIX = 1_600;
 
     private static final int MAX_NAME_CHARACTERS = 253;
     private static final int MAX_LISTED = 20;
@@ -66,11 +66,19 @@ public final class MessageText {
 
     /** Keeps both ends of a long message, since the cause, a status code or a hint comes last. */
     public static String abbreviateMiddle(String message) {
-        if (message.length() <= 2 * MAX_END_CHARACTERS) {
+        return abbreviateMiddle(message, MAX_CHARACTERS_AFTER_PREFIX);
+    }
+
+    /**
+     * Removes the middle of a message, so that it has at most {@code maxCharacters}, including the
+     * ellipsis. No code point is split.
+     */
+    public static String abbreviateMiddle(String message, int maxCharacters) {
+        if (message.length() <= maxCharacters) {
             return message;
         }
-        int tail = message.length() - MAX_END_CHARACTERS;
-        return abbreviate(message, MAX_END_CHARACTERS)
+        int tail = message.length() - maxCharacters / 2;
+        return abbreviate(message, maxCharacters / 2)
                 + message.substring(
                         Character.isLowSurrogate(message.charAt(tail)) ? tail + 1 : tail);
     }

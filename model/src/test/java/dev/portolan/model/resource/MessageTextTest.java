@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
-/** Tests the wording of counts and lists. */
+/** Tests the wording of counts and lists, and the bound on a message's length. */
 final class MessageTextTest {
     @ParameterizedTest
     @CsvSource({"0, 0 pods", "1, 1 pod", "2, 2 pods"})
@@ -20,5 +20,16 @@ final class MessageTextTest {
     void aListReadsAsEnglishAndIsBounded(int size, String text) {
         assertThat(MessageText.list(List.of("a", "b", "c", "d", "e").subList(0, size), 3))
                 .isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0123456789, 0123456789",
+        "0123456789a, 01...6789a",
+        "0😀345😀7890, 0...7890",
+        "😀2345😀789a, 😀...789a"
+    })
+    void removingTheMiddleSplitsNoCodePoint(String message, String shortened) {
+        assertThat(MessageText.abbreviateMiddle(message, 10)).isEqualTo(shortened);
     }
 }
