@@ -99,7 +99,7 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
                                 .formatted(few, FEW_MEMBERS, all, members.size()));
     }
 
-    /** Returns the size of the template, its policy, its Placement and its events. */
+    /** Returns the size of the template, its policies, its Placement and its events. */
     private long storedBytes(String name, int memberCount) {
         var workload = new FleetWorkload(daemon, name);
         List<String> names =
@@ -114,6 +114,7 @@ record OverrideBenchmark(BenchmarkDaemon daemon, List<SimulatedCluster> members)
         return Stream.of(
                         workload.deployments(),
                         workload.collection(PORTOLAN, "placementpolicies"),
+                        workload.collection(PORTOLAN, "overridepolicies"),
                         workload.collection(PORTOLAN, "placements"),
                         workload.collection("/api/v1", "events"))
                 .flatMap(path -> daemon.api().list(path).stream())

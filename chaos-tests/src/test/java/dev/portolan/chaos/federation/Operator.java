@@ -216,7 +216,11 @@ final class Operator {
         return leader.get().pathOf(key);
     }
 
-    /** Returns true if the request was accepted. */
+    /**
+     * Returns true if the request was accepted.
+     *
+     * @throws IllegalArgumentException for an unknown field, with which a story would test nothing
+     */
     boolean send(String method, String path, Document body) {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
         ApiResponse.Buffered response =
@@ -226,13 +230,11 @@ final class Operator {
                                 URI.create(path + "?fieldValidation=Strict"),
                                 type,
                                 body.toJson());
-        trace.add(
-                "operator %s %s: %d %s"
-                        .formatted(
-                                method,
-                                path,
-                                response.code(),
-                                Document.parse(response.body()).text("message")));
+        String message = Document.parse(response.body()).text("message");
+        trace.add("operator %s %s: %d %s".formatted(method, path, response.code(), message));
+        if (message.contains("strict decoding error")) {
+            throw new IllegalArgumentException(message);
+        }
         return response.code() < 300;
     }
 }

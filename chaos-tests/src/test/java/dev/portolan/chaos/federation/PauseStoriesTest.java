@@ -248,8 +248,10 @@ final class PauseStoriesTest {
     @Test
     void aStaleControlClusterDeliversNoEndpointsFromItsBackup() {
         exportAndBackUp();
+        var backedUp = alpha.get(SLICE).orElseThrow().content().items("endpoints");
         federation.play(new Edit(Manifests.workload("web"), "/spec/replicas", "6"), WATCH);
         StoredObject current = alpha.get(SLICE).orElseThrow();
+        assertThat(current.content().items("endpoints")).isNotEqualTo(backedUp);
 
         federation.play(
                 new Outage("beta", Fault.CUT_FROM_CONTROL, 600),
@@ -630,7 +632,8 @@ final class PauseStoriesTest {
 
     private void exportAndBackUp() {
         for (VirtualMember member : federation.members) {
-            federation.play(new Edit(MemberCluster.key(member.name), "/spec/network", "\"flat\""));
+            federation.play(
+                    new Edit(MemberCluster.key(member.name), "/spec/podNetwork", "\"flat\""));
         }
         federation.play(new Apply("web"), WATCH, new BackUp());
         assertThat(alpha.get(SLICE)).isPresent();
