@@ -144,7 +144,7 @@ class PullModeIT {
                     assertThat(federation.condition("beta", "Ready")).doesNotStartWith("True"));
             eventually(() ->
                     assertThat(beta.in("portolan-system").run("logs", "deployment/portolan-agent"))
-                            .contains("`portolan join-token` again"));
+                            .contains("or in pull mode `portolan join-token`"));
             assertThat(beta.in("revoked-agent").run("get", "pods", "-o", "name")).isEqualTo(pods);
 
             beta.apply(federation.portolan("join-token", "beta").success());
