@@ -136,12 +136,15 @@ class DisruptionIT {
                                 .err())
                 .contains("kubeconfig of member gamma");
 
+        // The control cluster shows a hash of its own, which no ReplicaSet in a member selects.
+        String hash =
+                namespace
+                        .member("gamma")
+                        .field("replicasets", "{.items[0].metadata.labels.pod-template-hash}");
         control.run(
-                "debug",
-                pod,
-                "--copy-to=adopted",
-                "--profile=baseline",
-                "--keep-labels",
+                "run",
+                "adopted",
+                "--labels=app=guarded,pod-template-hash=" + hash,
                 "--image=busybox:1");
         eventually(() ->
                 assertThat(control.run("describe", "pod", "adopted"))
