@@ -126,6 +126,7 @@ class LogSearchIT {
             assertThat(actionsOf(traces.get(1))).containsOnly("audit");
             assertThat(actionsOf(traces.get(2)))
                     .contains("commit")
+                    .containsSubsequence("audit", "deleted", "deleted", "deleted")
                     .containsSubsequence("audit", "delete", "delete", "delete");
         });
         assertThat(search("denied", Map.of()).toString()).contains("deployments/web 403");

@@ -64,10 +64,19 @@ public record RemovalGate(MemberConnection connection, Term term, MemberWriteObs
         };
     }
 
+    /** Reports within the observed write, so that the line with the cause is in its trace. */
     private void send(ResourceKey key, RemovalCause cause, BooleanSupplier request) {
-        if (observer.observe("delete", connection.member(), key, request::getAsBoolean)) {
-            report("deleted", key, cause);
-        }
+        observer.observe(
+                "delete",
+                connection.member(),
+                key,
+                () -> {
+                    boolean deleted = request.getAsBoolean();
+                    if (deleted) {
+                        report("deleted", key, cause);
+                    }
+                    return deleted;
+                });
     }
 
     private void report(String event, ResourceKey key, RemovalCause cause) {
