@@ -1225,6 +1225,8 @@
             </goals>
             <configuration>
               <async>true</async>
+              <!-- The server ends by itself. Maven would report the signal as an error. -->
+              <asyncDestroyOnShutdown>false</asyncDestroyOnShutdown>
               <!-- The toolchain's. -->
               <executable>java</executable>
               <arguments>
