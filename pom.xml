@@ -21,8 +21,7 @@
   </licenses>
 
   <!-- Each module depends only on modules listed before it. -->
-  <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
-       Maven 3.8 shares between threads. .mvn/jvm.config limits Maven's output to warnings and errors. -->
+  <!-- .mvn/maven.config builds three at a time. .mvn/jvm.config limits Maven's output to warnings and errors. -->
   <modules>
     <module>interpreters</module>
     <module>model</module>
@@ -69,9 +68,6 @@
          builds of one working tree side by side. -->
     <portolan.target>target</portolan.target>
 
-    <!-- One JVM compiles all modules of a build. This file has its address. -->
-    <portolan.javac.address>${maven.multiModuleProjectDirectory}/${portolan.target}/javac-${session.request.startTime.time}</portolan.javac.address>
-
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
     <!-- Test JVMs are too short-lived to repay the optimising compiler (C2), which doubles their CPU time. -->
@@ -109,76 +105,74 @@
     <portolan.summary>--module=${project.artifactId}</portolan.summary>
 
     <!-- Libraries -->
-    <aws-sdk.version>2.61.5</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <atomix.version>3.1.12</atomix.version>
+    <!-- The newest version whose dependencies resolve. -->
     <cel.version>0.15.0</cel.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <tink.version>1.24.0</tink.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <java-operator-sdk.version>5.3.2</java-operator-sdk.version>
-    <ecs-logging.version>1.7.0</ecs-logging.version>
-    <google-protos.version>2.64.1</google-protos.version>
+    <java-operator-sdk.version>5.5.0</java-operator-sdk.version>
+    <ecs-logging.version>1.8.0</ecs-logging.version>
+    <google-protos.version>2.85.0</google-protos.version>
     <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
          would need another add-opens flag. -->
     <guava.version>33.4.8-jre</guava.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.2.3</jackson3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kryo.version>4.0.3</kryo.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <maxmind-db.version>4.2.0</maxmind-db.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <!-- The newest version whose native jars resolve too. -->
-    <netty-tcnative.version>2.0.81.Final</netty-tcnative.version>
-    <opentelemetry.version>1.69.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- The version that Micrometer uses. -->
-    <prometheus-client.version>1.7.0</prometheus-client.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <prometheus-client.version>1.10.0</prometheus-client.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <envoy-api.version>1.0.49</envoy-api.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
+    <!-- The newest version whose processor resolves. -->
     <record-builder.version>52</record-builder.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <vavr.version>0.10.7</vavr.version>
-    <vertx.version>5.2.3</vertx.version>
-    <!-- Parts of 5.2.3 do not resolve; 5.2.0 is what fabric8 8.0.0 was released with. For the same
-         reason the Vert.x BOM is not imported. -->
-    <vertx-web.version>5.2.0</vertx-web.version>
+    <vavr.version>1.1.0</vavr.version>
+    <vertx.version>5.2.5</vertx.version>
     <!-- grpc-java, the client in jetcd, benchmarks and tests, and two of its dependencies, pinned for convergence. -->
-    <gson.version>2.14.0</gson.version>
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
-    <grpc-java.version>1.83.0</grpc-java.version>
-    <!-- The newest Vert.x gRPC version that resolves. It runs on the newer core. -->
+    <gson.version>2.15.0</gson.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
+    <grpc-java.version>1.86.0</grpc-java.version>
+    <!-- The newest version of which all parts resolve. It runs on the newer core, so the Vert.x BOM is not imported. -->
     <vertx-grpc.version>5.0.7</vertx-grpc.version>
-    <zipkin.version>3.5.1</zipkin.version>
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <zipkin.version>3.6.0</zipkin.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
 
     <!-- Tests -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <commonmark.version>0.33.0</commonmark.version>
     <!-- The schemas of the standard kinds are generated from its classes. -->
-    <kubernetes-client-java.version>27.0.0</kubernetes-client-java.version>
+    <kubernetes-client-java.version>27.0.1</kubernetes-client-java.version>
     <junit.version>6.1.3</junit.version>
     <ortools.version>9.15.6755</ortools.version>
 
     <!-- Tools -->
     <cyclonedx.version>2.9.3</cyclonedx.version>
-    <error-prone.version>2.52.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <google-java-format.guava.version>33.8.0-jre</google-java-format.guava.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <surefire.version>3.6.1</surefire.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencyManagement>
@@ -397,7 +391,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- fabric8 depends on Jackson 3. Vert.x adds a different version if Maven runs on Java 21 or newer. -->
+      <!-- fabric8 depends on Jackson 3. Vert.x adds a different version. -->
       <dependency>
         <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -441,27 +435,22 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-auth-common</artifactId>
-        <version>${vertx-web.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-bridge-common</artifactId>
-        <version>${vertx-web.version}</version>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-uri-template</artifactId>
-        <version>${vertx-web.version}</version>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web-client</artifactId>
-        <version>${vertx-web.version}</version>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web-common</artifactId>
-        <version>${vertx-web.version}</version>
+        <version>${vertx.version}</version>
       </dependency>
 
       <!-- gRPC on Vert.x: docs/decisions/0001-grpc-on-vertx.md -->
@@ -555,17 +544,17 @@
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.18.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.objenesis</groupId>
         <artifactId>objenesis</artifactId>
-        <version>3.4</version>
+        <version>3.7</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>9.8</version>
+        <version>9.11.1</version>
       </dependency>
 
       <!-- Everything else, by name -->
@@ -823,7 +812,7 @@
       <dependency>
         <groupId>io.swagger</groupId>
         <artifactId>swagger-annotations</artifactId>
-        <version>1.6.16</version>
+        <version>1.6.17</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
@@ -1023,7 +1012,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
@@ -1035,26 +1024,20 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
-            <!-- This makes the plugin warn that it ignores the toolchain, so .mvn/jvm.config turns off its warnings. -->
-            <executable>${maven.multiModuleProjectDirectory}/.mvn/javac/javac</executable>
             <parameters>true</parameters>
             <showWarnings>false</showWarnings>
-            <compilerArgs>
-              <arg>-J-Dserver=${portolan.javac.address}</arg>
-            </compilerArgs>
             <annotationProcessorPaths>
               <path>
                 <groupId>io.soabase.record-builder</groupId>
@@ -1102,32 +1085,12 @@
 
     <plugins>
       <plugin>
-        <!-- Maven itself may run on an older JDK; compiler and tests get a JDK 25. The goal is not marked
-             thread-safe, but the root module fills its cache before any other module starts, so
-             .mvn/jvm.config turns that warning off. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <discoverToolchains>true</discoverToolchains>
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <id>maven-version</id>
+            <id>tool-versions</id>
             <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
@@ -1135,8 +1098,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Portolan needs a JDK 25 or newer. Set JAVA_HOME to the folder that scripts/find-jdk prints.</message>
+                </requireJavaVersion>
               </rules>
             </configuration>
           </execution>
@@ -1199,12 +1166,12 @@
                 <artifactItem>
                   <groupId>org.commonmark</groupId>
                   <artifactId>commonmark</artifactId>
-                  <version>0.29.0</version>
+                  <version>${commonmark.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.commonmark</groupId>
                   <artifactId>commonmark-ext-gfm-tables</artifactId>
-                  <version>0.29.0</version>
+                  <version>${commonmark.version}</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/formatter</outputDirectory>
@@ -1216,26 +1183,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>compile-server</id>
-            <inherited>false</inherited>
-            <phase>initialize</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <async>true</async>
-              <!-- The server ends by itself. Maven would report the signal as an error. -->
-              <asyncDestroyOnShutdown>false</asyncDestroyOnShutdown>
-              <!-- The toolchain's. -->
-              <executable>java</executable>
-              <arguments>
-                <argument>@${project.basedir}/.mvn/javac/jvm.options</argument>
-                <argument>${project.basedir}/.mvn/javac/CompileServer.java</argument>
-                <argument>${portolan.javac.address}</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <execution>
             <id>test-summary</id>
             <phase>verify</phase>
@@ -1257,7 +1204,7 @@
         <!-- Replaces ${revision} in the poms that `mvn install` writes. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -1346,7 +1293,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>true</showWarnings>
-              <compilerArgs combine.children="append">
+              <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:${portolan.lint}</arg>

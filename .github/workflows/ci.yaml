@@ -20,7 +20,7 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install the build tools
-        run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl git maven
+        run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl git
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -29,6 +29,9 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -32,7 +32,7 @@ jobs:
       REQUIRE_TEST_PROGRAMS: "1"
     steps:
       - name: Install the build tools
-        run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl gcc git jq libc6-dev maven
+        run: apt-get -qq update && apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl gcc git jq libc6-dev
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -40,6 +40,9 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

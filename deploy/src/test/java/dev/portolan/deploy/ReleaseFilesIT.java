@@ -35,7 +35,7 @@ class ReleaseFilesIT {
                         "cd \"$2\" && \"$1\" -x scripts/release deploy/build-image deploy/bin/*"
                             + " portolan deploy/jvm/run deploy/class-archive .ci/run scripts/bare"
                             + " scripts/lint scripts/nightly scripts/site scripts/test"
-                            + " scripts/test-summary scripts/soak-story .mvn/javac/javac",
+                            + " scripts/test-summary scripts/soak-story",
                         ExternalPrograms.require("shellcheck"),
                         ROOT);
     }
