@@ -452,7 +452,8 @@ stories:
       - {do: GET $v1/a}
       - {do: GET $v1alpha1}
       - {do: GET $v1beta1/none}
-      - {do: "GET $v1alpha1?watch=true&timeoutSeconds=1&labelSelector=none"}
+      # Without a resourceVersion, kube-apiserver waits until its cache is current, which can outlast the watch.
+      - {do: "GET $v1alpha1?watch=true&resourceVersion=0&timeoutSeconds=1&labelSelector=none"}
       - {do: GET $v2/a}
       - {do: PATCH $v1beta1/a, body: {metadata: {labels: {a: b}}}}
       - {do: PATCH $v1/a, body: {status: changes the generation}}

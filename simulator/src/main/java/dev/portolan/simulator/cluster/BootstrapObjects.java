@@ -33,8 +33,10 @@ public final class BootstrapObjects {
         for (String name : NAMESPACES) {
             ObjectNode namespace =
                     ControllerWrites.newObject("v1", "Namespace", Namespace.NONE, name, now);
+            // The UID of kube-system identifies the cluster, and two can start in one instant.
             namespace
                     .withObject("/metadata")
+                    .put("uid", ControllerWrites.uid(spec.name() + "/" + name + "/" + now))
                     .putObject("labels")
                     .put("kubernetes.io/metadata.name", name);
             namespace.putObject("spec").putArray("finalizers").add("kubernetes");

@@ -33,12 +33,14 @@ final class ControllerWrites {
             String apiVersion, String kind, Namespace namespace, String name, Instant now) {
         ObjectNode object = ObjectSkeleton.of(apiVersion, kind, namespace, name);
         ObjectNode metadata = object.withObjectProperty("metadata");
-        String seed = kind + "/" + namespace + "/" + name + "/" + now;
-        metadata.put(
-                "uid", UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString());
+        metadata.put("uid", uid(kind + "/" + namespace + "/" + name + "/" + now));
         metadata.put("creationTimestamp", timestamp(now));
         metadata.put("generation", 1);
         return object;
+    }
+
+    static String uid(String seed) {
+        return UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /** Adds a controller owner reference to {@code owner}. */
