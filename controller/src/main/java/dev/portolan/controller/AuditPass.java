@@ -40,6 +40,6 @@ public final class AuditPass<K> {
         }
         List<K> keys = Lists.newArrayList(Iterators.limit(remaining, KEYS_PER_STEP));
         dueNanos = nowNanos + (remaining.hasNext() ? STEP_INTERVAL : PASS_INTERVAL).toNanos();
-        return keys;
+        return List.copyOf(keys);
     }
 }

@@ -260,7 +260,7 @@ record RemovalWarnings(KindLookup kinds) implements AdmissionCheck {
                         "only %d of %d placed objects were checked for removals"
                                 .formatted(visited, placements.size()));
             }
-            return warnings;
+            return List.copyOf(warnings);
         }
 
         private boolean isExhausted() {

@@ -65,6 +65,6 @@ final class LostDiskFault {
         workload.awaitMoreWrites(50, TIMEOUT);
         new MembershipOperator(cluster, random).replace(node);
         events.add("node " + node + " was removed and added again");
-        return anomalies;
+        return List.copyOf(anomalies);
     }
 }

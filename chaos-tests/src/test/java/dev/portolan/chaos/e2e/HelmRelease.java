@@ -23,12 +23,6 @@ final class HelmRelease implements AutoCloseable {
     private static final String RELEASE = System.getProperty("portolan.e2e.release", "");
 
     private static final String NAMESPACE = "portolan";
-    private static final String VALUES =
-            """
-            names: [%s]
-            service: {type: LoadBalancer}
-            lameduckSeconds: 5
-            """;
 
     private final LabFederation lab;
     private final String cluster;
@@ -47,7 +41,14 @@ final class HelmRelease implements AutoCloseable {
         this.address = host.field("node/" + cluster, "{.status.addresses[0].address}");
         this.directory = directory;
         this.workload = workload;
-        Files.writeString(directory.resolve("values.yaml"), VALUES.formatted(address) + moreValues);
+        String values =
+                """
+                names: [%s]
+                service: {type: LoadBalancer}
+                lameduckSeconds: 5
+                """
+                        .formatted(address);
+        Files.writeString(directory.resolve("values.yaml"), values + moreValues);
         lab.portolan(
                         "init",
                         "--data-dir=" + directory.resolve("data"),

@@ -198,7 +198,7 @@ final class Convergence {
                 }
             }
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** A copy without a template is gone, or is reported as a stray. */

@@ -113,7 +113,7 @@ public final class CallDoctor {
                             "add --member-kubeconfig FILE where that API server is reachable"));
             var _ = checkRoutes(routes);
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private void follow(ClusterClient cluster, CallTarget.Routes routes)

@@ -80,7 +80,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                             "no heartbeat, so DNS and reachability cannot be checked",
                             DoctorFinding.rejoinAdvice(member.name())));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private DoctorFinding checkCrds() {

@@ -11,6 +11,7 @@ import dev.portolan.model.workload.Workload;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +86,7 @@ public record PlacementRequest(
             claims.replicas()
                     .forEach((cluster, range) -> pinned.merge(cluster, range.size(), Math::max));
         }
-        return pinned;
+        return Collections.unmodifiableMap(pinned);
     }
 
     /**

@@ -91,7 +91,7 @@ public final class TemplateDryRun implements MemberDryRun {
                     objections.add("warns: " + warning.group(1).replace("\\\"", "\""));
                 }
             }
-            return objections;
+            return List.copyOf(objections);
         }
     }
 

@@ -72,7 +72,7 @@ public final class OperationDecider {
                                 operation.status().phase() == RecoveryOperation.Phase.Pending)
                         .findFirst();
         if (pending.isEmpty()) {
-            return updates;
+            return List.copyOf(updates);
         }
         RecoveryOperation.Status admitted =
                 running.filter(other -> !supersedes(pending.get(), other, context.view()))
@@ -86,7 +86,7 @@ public final class OperationDecider {
                                         now))
                         .orElseGet(() -> admission.admit(context, pending.get().spec(), decisions));
         if (admitted.phase() == RecoveryOperation.Phase.Pending) {
-            return updates;
+            return List.copyOf(updates);
         }
         if (running.isPresent() && !admitted.hasEnded()) {
             updates.clear();
@@ -101,7 +101,7 @@ public final class OperationDecider {
                                             now)));
         }
         updates.add(new OperationUpdate(pending.get(), admitted));
-        return updates;
+        return List.copyOf(updates);
     }
 
     /** Returns the updates that fail operations whose application cannot be reconciled. */

@@ -145,7 +145,7 @@ public final class RecoveryRecorder {
         }
         move.describeOutage()
                 .ifPresent(text -> events.add(RecordEvent.normal("OutageEnded", text)));
-        return events;
+        return List.copyOf(events);
     }
 
     /**

@@ -198,6 +198,6 @@ final class LeaseTermsPlanner {
             }
         }
         entries.add(Entry.unknown(grant.epoch(), grant.primary(), seconds));
-        return entries;
+        return List.copyOf(entries);
     }
 }

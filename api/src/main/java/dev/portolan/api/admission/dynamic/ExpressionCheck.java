@@ -67,7 +67,7 @@ public final class ExpressionCheck {
                     Optional::of,
                     causes);
         }
-        return causes;
+        return List.copyOf(causes);
     }
 
     private static void checkPolicy(AdmissionPolicy policy, List<StatusCause> causes) {

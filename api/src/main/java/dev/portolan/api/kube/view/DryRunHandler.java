@@ -98,6 +98,6 @@ final class DryRunHandler {
                                 objection -> warnings.add("member " + member + " " + objection)));
         replies.failures()
                 .forEach(failure -> warnings.add("the dry run is incomplete: " + failure));
-        return warnings;
+        return List.copyOf(warnings);
     }
 }

@@ -226,7 +226,7 @@ public final class StoreEventSink implements EventSink, AutoCloseable {
                             .remove();
             deletes.add(Write.delete(oldest.key(), oldest.revision()));
         }
-        return deletes;
+        return List.copyOf(deletes);
     }
 
     private static void incrementCount(ObjectNode root, List<Occurrence> occurrences) {

@@ -43,7 +43,7 @@ public record ServedCluster(
                     path.add(services);
                     path.add(zone.get());
                 });
-        return path;
+        return List.copyOf(path);
     }
 
     /** Returns a pod with the address. Pods are indexed only with {@code pods verified}. */

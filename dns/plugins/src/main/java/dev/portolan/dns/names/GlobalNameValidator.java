@@ -88,6 +88,6 @@ public final class GlobalNameValidator {
                                 String.valueOf(e.getMessage())));
             }
         }
-        return errors;
+        return List.copyOf(errors);
     }
 }

@@ -183,7 +183,7 @@ public final class QueryDecoder {
                             Arrays.copyOfRange(bytes, offset + 4, offset + 4 + length)));
             offset += 4 + length;
         }
-        return options;
+        return List.copyOf(options);
     }
 
     /** Skips a possibly compressed name. Returns true if it is the root. */

@@ -123,7 +123,7 @@ public final class BatchOptimizer<K> {
             return List.of();
         }
         order.addAll(satisfied);
-        return order;
+        return List.copyOf(order);
     }
 
     private Map<K, Plan> decide(List<K> order) {

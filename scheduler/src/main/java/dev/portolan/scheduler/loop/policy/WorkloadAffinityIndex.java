@@ -143,7 +143,7 @@ public final class WorkloadAffinityIndex {
                                 antiAffinityTopologyKeys(other, workload)));
             }
         });
-        return result;
+        return List.copyOf(result);
     }
 
     /**

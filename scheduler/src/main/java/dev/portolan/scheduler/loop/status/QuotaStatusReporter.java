@@ -59,7 +59,7 @@ public final class QuotaStatusReporter {
                         cache.get(key)
                                 .flatMap(stored -> statusUpdate(key, stored, usage.status(quota)))
                                 .ifPresent(effects::add));
-        return effects;
+        return List.copyOf(effects);
     }
 
     private static Optional<SchedulingEffect> statusUpdate(

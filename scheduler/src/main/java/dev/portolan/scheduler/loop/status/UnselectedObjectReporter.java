@@ -100,7 +100,7 @@ public final class UnselectedObjectReporter {
                 cache.get(template).map(UnselectedObjectReporter::event).ifPresent(effects::add);
             }
         }
-        return effects;
+        return List.copyOf(effects);
     }
 
     private static SchedulingEffect event(StoredObject object) {

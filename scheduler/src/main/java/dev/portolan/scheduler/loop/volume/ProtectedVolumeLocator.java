@@ -69,6 +69,6 @@ public record ProtectedVolumeLocator(
                                 targetRpo));
             }
         }
-        return locations;
+        return List.copyOf(locations);
     }
 }

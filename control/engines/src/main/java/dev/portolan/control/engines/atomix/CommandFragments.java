@@ -48,7 +48,7 @@ final class CommandFragments {
                             .put(command, offset, length)
                             .array());
         }
-        return entries;
+        return List.copyOf(entries);
     }
 
     /**
