@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -83,13 +82,15 @@ class PageYamlIT {
 
     @BeforeAll
     static void start() throws Exception {
+        byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPublic().getEncoded();
         for (PageCode code : PageCode.ofAllPages()) {
             if (!code.language().equals("yaml")
                     || OTHER_CONFIGURATION.matcher(code.text()).lookingAt()) {
                 continue;
             }
             if (MANIFEST.matcher(code.text()).find()) {
-                MANIFESTS.addAll(ManifestFiles.parse(code.page().toString(), withKey(code.text())));
+                MANIFESTS.addAll(
+                        ManifestFiles.parse(code.page().toString(), withKey(code.text(), key)));
             } else {
                 FRAGMENTS.add(code);
             }
@@ -109,8 +110,7 @@ class PageYamlIT {
     }
 
     /** Fills in the public key that a page leaves to the reader, and the alias that repeats it. */
-    private static String withKey(String yaml) throws GeneralSecurityException {
-        byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPublic().getEncoded();
+    private static String withKey(String yaml, byte[] key) {
         String content = Base64.getEncoder().encodeToString(key);
         return yaml.replace("the content of cosign.pub", content)
                 .replace(
