@@ -17,8 +17,8 @@
   <properties>
     <!-- Clients need not run the daemon's Java. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Vert.x's generator writes an unchecked cast, and javac cannot skip generated files. -->
-    <portolan.lint>all,-classfile,-options,-overloads,-path,-processing,-serial,-this-escape,-try,-unchecked</portolan.lint>
+    <!-- Vert.x's generator writes an unchecked cast, and protoc a fall-through. javac cannot skip generated files. -->
+    <portolan.lint>all,-classfile,-fallthrough,-options,-overloads,-path,-processing,-serial,-this-escape,-try,-unchecked</portolan.lint>
   </properties>
 
   <dependencies>
