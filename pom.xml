@@ -114,7 +114,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <java-operator-sdk.version>5.5.0</java-operator-sdk.version>
+    <!-- 5.5 asks fabric8 for nodes of Jackson 2, which fabric8 8 cannot make, so it cannot remove a finalizer. -->
+    <java-operator-sdk.version>5.3.2</java-operator-sdk.version>
     <ecs-logging.version>1.8.0</ecs-logging.version>
     <google-protos.version>2.85.0</google-protos.version>
     <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
