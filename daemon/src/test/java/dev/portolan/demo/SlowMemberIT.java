@@ -35,7 +35,7 @@ import java.util.concurrent.FutureTask;
  * Runs the main stories with a member whose API server needs the whole request timeout for each
  * answer. The timeouts are a fifth of the defaults, so its 2 seconds stand for 10.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(400)
 final class SlowMemberIT {
     private static final int NETWORK_OCTET = 29;

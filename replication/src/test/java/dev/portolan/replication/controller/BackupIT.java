@@ -168,6 +168,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void objectsThatAreNamedLikeBackupsDisplaceNoneAndAreReported() throws Exception {
         awaitListed(1);
         await().atMost(Duration.ofSeconds(30)).until(() -> controlBackups(access.s3()).size() == 1);
@@ -329,6 +330,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void anUploadThatBreaksOffLeavesTheLastBackupRestorable() throws Exception {
         awaitListed(1);
         int stored = objects("data").size();
@@ -369,6 +371,7 @@ class BackupIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"BucketUnreachable", "BucketSlow"})
+    @Tag("long")
     void replicationGoesOnWhileTheBucketFails(String reason) throws Exception {
         federation.editPolicy(spec ->
                 spec.withObject("/backup")
