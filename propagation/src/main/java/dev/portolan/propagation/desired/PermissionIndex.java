@@ -47,6 +47,10 @@ final class PermissionIndex {
     Set<ResourceKey> update(
             Set<ResourceKey> changed, Function<ResourceKey, Optional<StoredObject>> before) {
         changed.forEach(this::forget);
+        changed.stream()
+                .filter(key ->
+                        key.type().equals(ResourceType.NAMESPACES) && objects.apply(key).isEmpty())
+                .forEach(key -> forgetNamespace(Namespace.of(key.name())));
         Set<Namespace> scopes =
                 changed.stream()
                         .filter(key -> key.type().group().equals(RuleResolver.RBAC_GROUP))
@@ -70,6 +74,14 @@ final class PermissionIndex {
 
     private void forget(ResourceKey policy) {
         namespacesByPolicy.removeAll(policy).forEach(namespace -> known.remove(namespace, policy));
+    }
+
+    /** A ClusterPlacementPolicy outlives the namespaces in which it has placed objects. */
+    private void forgetNamespace(Namespace namespace) {
+        known.row(namespace)
+                .keySet()
+                .forEach(policy -> namespacesByPolicy.remove(policy, namespace));
+        known.row(namespace).clear();
     }
 
     /** Returns the members that a Placement's policy may use. */

@@ -9,6 +9,7 @@ import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.collection.PersistentMap;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceRanges;
 import dev.portolan.model.resource.ResourceType;
@@ -96,6 +97,14 @@ class PermissionIndexTest {
 
         assertThat(role("placer", aggregation.formatted("part"))).isEmpty();
         assertThat(role("placer", aggregation.formatted("reader"))).hasSize(TENANTS);
+    }
+
+    @Test
+    void forgetsADeletedNamespace() {
+        var deleted = new ResourceKey(ResourceType.NAMESPACES, Namespace.NONE, "t0");
+        index.update(Set.of(deleted), objects::find);
+
+        assertThat(role("placer", READ)).hasSize(TENANTS - 1);
     }
 
     private Set<ResourceKey> role(String name, String fields) {

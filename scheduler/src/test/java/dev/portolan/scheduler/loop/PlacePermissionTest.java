@@ -9,9 +9,11 @@ import static dev.portolan.scheduler.loop.ScenarioObjects.priorityClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PolicyAuthor;
+import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.resource.Document;
@@ -19,7 +21,12 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.policy.PlacePermissionCache;
 import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.rebalance.Rebalancer;
@@ -29,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tests the RBAC verb {@code place} in the real scheduling loop. A policy acts with the permissions
@@ -73,6 +81,29 @@ final class PlacePermissionTest {
         grant(harness, "shop", "fra");
         assertThat(harness.replicasByCluster("web-deployment"))
                 .isEqualTo(Map.of("fra", 2, "lon", 2));
+    }
+
+    @Test
+    void theCacheForgetsADeletedNamespace() {
+        var cache =
+                new PlacePermissionCache(
+                        new RuleResolver((_, _) -> List.of(), _ -> Optional.empty(), (_, _) -> {}));
+        StoredObject policy = asTenant().stored("PlacementPolicy", "all").orElseThrow();
+        cache.putPolicy(policy);
+        var _ =
+                cache.permissionFor(
+                        PlacementPolicy.read(policy.content()),
+                        WorkloadRef.of(deployment("web", 1, "1", "")));
+        var shop = new ResourceKey(ResourceType.NAMESPACES, Namespace.NONE, "shop");
+        var deleted =
+                new WatchEvent(
+                        WatchEvent.Type.DELETED,
+                        Revision.ZERO,
+                        StoredObject.derived(shop, Revision.ZERO, Document.parse("{}")),
+                        Optional.empty());
+
+        assertThat(cache.invalidate(deleted)).containsExactly(Namespace.of("shop"));
+        assertThat(cache.invalidate(deleted)).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.WorkloadRef;
@@ -87,7 +88,12 @@ public final class PlacePermissionCache {
 
     /** Evicts the entries that a change can affect, and returns their namespaces. */
     public Set<Namespace> invalidate(WatchEvent event) {
-        Namespace scope = event.object().key().namespace();
+        ResourceKey key = event.object().key();
+        if (key.type().equals(ResourceType.NAMESPACES) && event.type() == WatchEvent.Type.DELETED) {
+            var deleted = Namespace.of(key.name());
+            return cached.remove(deleted) == null ? Set.of() : Set.of(deleted);
+        }
+        Namespace scope = key.namespace();
         if ((scope.isNone() ? cached.isEmpty() : !cached.containsKey(scope))
                 || Stream.concat(event.previous().stream(), Stream.of(event.object()))
                         .noneMatch(version -> PlacePermission.mayDependOn(rules, version))) {

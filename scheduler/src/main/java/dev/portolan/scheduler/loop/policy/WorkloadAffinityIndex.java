@@ -2,6 +2,8 @@ package dev.portolan.scheduler.loop.policy;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -36,8 +38,8 @@ import java.util.stream.Stream;
 public final class WorkloadAffinityIndex {
     private final Map<String, PlacementPolicy> policies = new HashMap<>();
     private final Function<ResourceKey, Map<String, String>> labels;
-    private final Map<Namespace, Map<ResourceKey, Placement>> placementsByNamespace =
-            new TreeMap<>();
+    private final Table<Namespace, ResourceKey, Placement> placementsByNamespace =
+            TreeBasedTable.create();
 
     /** For each namespace, the placements whose required terms target it. */
     private final SetMultimap<Namespace, ResourceKey> constrainedByNamespace =
@@ -86,9 +88,7 @@ public final class WorkloadAffinityIndex {
             return;
         }
         ResourceKey key = placement.key();
-        placementsByNamespace
-                .computeIfAbsent(key.namespace(), namespace -> new TreeMap<>())
-                .put(key, placement);
+        placementsByNamespace.put(key.namespace(), key, placement);
         targetNamespaces(placement)
                 .forEach(namespace -> constrainedByNamespace.put(namespace, key));
     }
@@ -96,8 +96,7 @@ public final class WorkloadAffinityIndex {
     /** Removes a placement, which must be the version that was added. */
     public void remove(Placement placement) {
         ResourceKey key = placement.key();
-        Optional.ofNullable(placementsByNamespace.get(key.namespace()))
-                .ifPresent(entries -> entries.remove(key));
+        placementsByNamespace.remove(key.namespace(), key);
         targetNamespaces(placement)
                 .forEach(namespace -> constrainedByNamespace.remove(namespace, key));
     }
@@ -186,10 +185,7 @@ public final class WorkloadAffinityIndex {
                 affected.add(other.key());
             }
         }
-        Optional.ofNullable(
-                        placementsByNamespace
-                                .getOrDefault(changed.namespace(), Map.of())
-                                .get(changed))
+        Optional.ofNullable(placementsByNamespace.row(changed.namespace()).get(changed))
                 .ifPresent(placement ->
                         requiredAntiAffinity(placement)
                                 .forEach(
@@ -231,12 +227,12 @@ public final class WorkloadAffinityIndex {
         List<Namespace> targets = term.effectiveNamespaces(self.namespace());
         Collection<Namespace> namespaces =
                 targets.contains(WorkloadAffinityTerm.ALL_NAMESPACES)
-                        ? placementsByNamespace.keySet()
+                        ? placementsByNamespace.rowKeySet()
                         : targets;
         Map<ResourceKey, Placement> matches = new HashMap<>();
         for (Namespace namespace : namespaces) {
             placementsByNamespace
-                    .getOrDefault(namespace, Map.of())
+                    .row(namespace)
                     .forEach((key, other) -> {
                         if (!key.equals(self) && term.labelSelector().matches(labels.apply(key))) {
                             matches.put(key, other);
@@ -252,10 +248,7 @@ public final class WorkloadAffinityIndex {
                 .flatMap(target -> constrainedByNamespace.get(target).stream())
                 .distinct()
                 .flatMap(key ->
-                        Stream.ofNullable(
-                                placementsByNamespace
-                                        .getOrDefault(key.namespace(), Map.of())
-                                        .get(key)))
+                        Stream.ofNullable(placementsByNamespace.row(key.namespace()).get(key)))
                 .toList();
     }
 
