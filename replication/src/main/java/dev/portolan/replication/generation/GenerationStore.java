@@ -11,6 +11,7 @@ import dev.portolan.replication.pages.PageReader;
 import dev.portolan.replication.pages.PageStore;
 import dev.portolan.replication.pages.StoreBudget;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -497,7 +498,9 @@ public final class GenerationStore {
             return target;
         }
         Path staging = root.resolve(GenerationCatalog.STAGING_PREFIX + target.getFileName());
-        try (StagedGeneration staged =
+        // A copy that fails, most often on a full disk, must not keep that disk full.
+        try (Closeable _ = () -> DurableFileOps.deleteRecursively(staging);
+                StagedGeneration staged =
                         stageSnapshot(
                                 new GenerationId(epoch, Generation.NONE),
                                 volumes,

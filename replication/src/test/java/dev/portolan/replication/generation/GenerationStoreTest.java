@@ -245,6 +245,23 @@ class GenerationStoreTest {
         commitRandom(store, 3, MIB / 4);
     }
 
+    @Test
+    void aFailedCopyOfUnreplicatedWritesLeavesNoFiles() throws IOException {
+        Path root = directory.resolve("diverged");
+        GenerationStore store =
+                GenerationStore.open(GROUP, root, StoreBudget.of(64 * MIB, _ -> 64 * MIB));
+        commitRandom(store, 1, MIB);
+        // The last step, the rename, then fails.
+        Files.createSymbolicLink(root.resolve("divergence-e1"), Path.of("nowhere"));
+
+        assertThatThrownBy(() ->
+                        store.preserveDivergence(
+                                new Epoch(1), Instant.EPOCH, Map.of("data", fixture.volume)))
+                .hasMessageContaining("cannot preserve the unreplicated writes");
+
+        assertThat(root).isDirectoryNotContaining("glob:**/staging-*");
+    }
+
     private void commitRandom(GenerationStore store, int number, int bytes) throws IOException {
         Files.write(fixture.volume.resolve("db"), randomBytes(bytes, number));
         try (StagedGeneration staged =
