@@ -37,6 +37,14 @@ class KubectlWaitIT {
             {apiVersion: portolan.dev/v1alpha1, kind: ProtectedApplication, metadata: {name: a}, spec: {policy: a, workload: {apiVersion: apps/v1, kind: StatefulSet, name: a}}}
             """;
 
+    private static final String WORKLOAD =
+            """
+            ---
+            {apiVersion: portolan.dev/v1alpha1, kind: PlacementPolicy, metadata: {name: a}, spec: {resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}], replicas: {mode: Divide}}}
+            ---
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: a}]}}}}
+            """;
+
     @Test
     void conditionsFollowAnEditThatChangesNoneOfThem(@TempDir Path home) throws Exception {
         try (var federation = KubectlFederation.start(2, 41, home)) {
@@ -55,6 +63,29 @@ class KubectlWaitIT {
                             .findFirst()
                             .orElseThrow();
             edit(federation, member, "Ready", "'costPerCoreHour': '50m'");
+        }
+    }
+
+    @Test
+    void aPlacementIsHealthyOnlyWithItsPresentReplicas(@TempDir Path home) throws Exception {
+        try (var federation = KubectlFederation.start(2, 41, home)) {
+            federation.apply(WORKLOAD);
+            String placement = "placement/a-deployment";
+            federation.run("wait", placement, "--for=create");
+
+            for (int replicas : new int[] {3, 0, 2}) {
+                federation.run("scale", "deployment/a", "--replicas=" + replicas);
+                federation.run("wait", placement, "--for=jsonpath={.spec.replicas}=" + replicas);
+                federation.run("wait", placement, "--for=condition=Applied");
+                assertThat(
+                                federation.run(
+                                        "wait",
+                                        placement,
+                                        "--for=condition=Healthy",
+                                        "-o",
+                                        "jsonpath={.status.conditions[?(@.type=='Healthy')].message}"))
+                        .startsWith(replicas + " of " + replicas);
+            }
         }
     }
 

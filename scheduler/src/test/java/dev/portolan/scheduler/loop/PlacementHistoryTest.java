@@ -10,10 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
 import dev.portolan.scheduler.Scheduler;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.stream.Stream;
 
 /** Tests that a Placement's history and events name the cause of each move. */
 final class PlacementHistoryTest {
@@ -71,6 +78,26 @@ final class PlacementHistoryTest {
 
     private static PolicyFixture packed() {
         return aPolicy("p").dividing(ReplicaRule.Division.Pack);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 200m, True", "3, 100m, Unknown"})
+    void theMembersReportsHoldOnlyForTheirAssignment(int replicas, String cpu, String status) {
+        Document placed =
+                placeWeb(packed()).stored("Placement", "web-deployment").orElseThrow().content();
+        harness.apply(
+                placed.edit(root ->
+                        Stream.of(Placement.APPLIED, Placement.HEALTHY)
+                                .forEach(type ->
+                                        Condition.of(type, true, "Ready", "", harness.now())
+                                                .putInto(root.withObject("/status")))));
+
+        harness.apply(deployment("web", replicas, cpu));
+
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
+                .filteredOn(condition -> !condition.type().equals(Placement.SCHEDULED))
+                .extracting(Condition::status)
+                .containsExactly(status, status);
     }
 
     private SchedulingLoopHarness placeWeb(PolicyFixture policy) {

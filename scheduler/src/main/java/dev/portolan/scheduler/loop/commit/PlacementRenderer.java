@@ -44,6 +44,9 @@ public final class PlacementRenderer {
             "no policy selects it any more, so it stays where it is, under the rules of its last"
                     + " one; select it again, or delete it";
 
+    private static final Set<String> REPORTED_BY_MEMBERS =
+            Set.of(Placement.APPLIED, Placement.HEALTHY);
+
     private PlacementRenderer() {}
 
     /**
@@ -194,7 +197,7 @@ public final class PlacementRenderer {
                 "conditions",
                 Json.array(
                         Condition.of(Placement.SCHEDULED, false, "Preempted", reason, now)
-                                .mergeInto(before.status().conditions())));
+                                .mergeInto(awaitingReports(before.status(), now))));
         return Rendered.of(root);
     }
 
@@ -205,7 +208,9 @@ public final class PlacementRenderer {
         Placement before = Placement.read(content);
 
         ObjectNode root = content.mutableCopy();
+        List<Condition> conditions = before.status().conditions();
         if (!joined.containsAll(before.members())) {
+            conditions = awaitingReports(before.status(), now);
             overrideClusters(
                     root,
                     before.spec().clusters().stream()
@@ -218,7 +223,7 @@ public final class PlacementRenderer {
         hold.ifPresentOrElse(
                 held -> status.set("hold", Json.tree(held)), () -> status.remove("hold"));
 
-        status.set("conditions", Json.array(unscheduled.mergeInto(before.status().conditions())));
+        status.set("conditions", Json.array(unscheduled.mergeInto(conditions)));
         return Rendered.of(root);
     }
 
@@ -277,7 +282,26 @@ public final class PlacementRenderer {
         status.put("unplaced", unplaced);
         status.put("reason", reason);
         status.set("history", Json.array(history));
+        status.set("conditions", Json.array(awaitingReports(before, now)));
         return Rendered.of(root);
+    }
+
+    /**
+     * Returns the conditions for a new assignment. A Placement has no generation, so {@code kubectl
+     * wait} would otherwise take the members' reports on the previous one for success.
+     */
+    private static List<Condition> awaitingReports(Placement.Status before, Instant now) {
+        return before.conditions().stream()
+                .map(condition ->
+                        condition.isTrue() && REPORTED_BY_MEMBERS.contains(condition.type())
+                                ? new Condition(
+                                        condition.type(),
+                                        "Unknown",
+                                        "Reassigned",
+                                        "the members have not reported on the new assignment yet",
+                                        now)
+                                : condition)
+                .toList();
     }
 
     /**
@@ -303,8 +327,13 @@ public final class PlacementRenderer {
                                 ClusterReplicas.countsOnly(placement.spec().clusters())
                                         .equals(ClusterReplicas.countsOnly(plan.clusters())))
                         .isPresent();
+        boolean sameAssignment = sameClusters && before.unplaced() == plan.unplaced();
         return new Placement.Status(
-                scheduledCondition(plan, now).mergeInto(before.conditions()),
+                scheduledCondition(plan, now)
+                        .mergeInto(
+                                sameAssignment
+                                        ? before.conditions()
+                                        : awaitingReports(before, now)),
                 plan.unplaced(),
                 plan.reason(),
                 plan.topVerdicts(),
