@@ -41,6 +41,8 @@ final class JoinPlanner {
      * @param server the API server in the member's kubeconfig
      * @param installed the result of an earlier, possibly interrupted join
      * @param release the Helm release that manages the agent
+     * @param isGateUnused true if the member has a volume agent, and is known to be neither the
+     *     primary nor a replica of any volume
      */
     record ObservedState(
             String clusterId,
@@ -48,6 +50,7 @@ final class JoinPlanner {
             NodeTopology nodes,
             Optional<MemberInstallation> installed,
             Optional<AgentChart> release,
+            boolean isGateUnused,
             String federation,
             List<MemberCluster> members) {}
 
@@ -249,6 +252,15 @@ final class JoinPlanner {
                 .filter(image -> !image.isEmpty());
     }
 
+    /**
+     * A new image restarts protected workloads, and an administrator's choice stays. Otherwise the
+     * gate follows the agent, so that a second join corrects an image that cannot be pulled.
+     */
+    private boolean keepsGateImage(String image) {
+        return !observed.isGateUnused()
+                || observed.installed().filter(earlier -> earlier.image().equals(image)).isEmpty();
+    }
+
     private String image() {
         return options.image
                 .or(() -> observed.installed().map(MemberInstallation::image))
@@ -277,9 +289,9 @@ final class JoinPlanner {
         observed.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
         networks().forEach(network -> spec.withArray("/networks").add(network));
         if (replicatesVolumes()) {
-            // An upgrade keeps the gate's image, because a new one restarts the
-            // protected workloads.
-            spec.put("volumeGateImage", gateImage().orElseGet(this::image));
+            spec.put(
+                    "volumeGateImage",
+                    gateImage().filter(this::keepsGateImage).orElseGet(this::image));
         } else if (gateImage().isPresent()) {
             spec.putNull("volumeGateImage");
         }

@@ -78,13 +78,16 @@ public final class MemberJoin {
                 cluster.server(),
                 cluster.connection().api().get("version").body().text("gitVersion"));
         release = AgentChart.findIn(cluster);
+        Optional<MemberInstallation> installed = MemberInstallation.findIn(cluster);
         var observed =
                 new JoinPlanner.ObservedState(
                         clusterId,
                         cluster.server(),
                         NodeTopology.of(cluster.list(ResourceType.NODES)),
-                        MemberInstallation.findIn(cluster),
+                        installed,
                         release,
+                        installed.filter(MemberInstallation::volumes).isPresent()
+                                && hasNoVolumeGroups(),
                         registry.federationUid(),
                         registry.members());
         planner = new JoinPlanner(cluster.connection().member(), options, observed);
@@ -104,6 +107,12 @@ public final class MemberJoin {
         dns = new MemberDns(cluster, installation);
         member = planner.memberCluster();
         registry.validate(member);
+    }
+
+    /** A discovery that lacks the kind proves nothing, because it may have failed in part. */
+    private boolean hasNoVolumeGroups() {
+        return cluster.connection().discover().find(ResourceType.VOLUME_GROUPS).isPresent()
+                && cluster.list(ResourceType.VOLUME_GROUPS).isEmpty();
     }
 
     /** Returns the objects for the member as YAML, with the change to CoreDNS as a comment. */
@@ -150,7 +159,7 @@ public final class MemberJoin {
      * @throws ClientException on timeout; the message says what is still pending
      */
     public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
-        release.ifPresent(installed -> installed.requireSameAs(new AgentChart(installation)));
+        release.ifPresent(chart -> chart.requireSameAs(new AgentChart(installation)));
         progress.accept(
                 "found %s: region %s, zones %s, networks %s"
                         .formatted(

@@ -52,6 +52,7 @@ class JoinPlannerTest {
     private final List<MemberCluster> members = new ArrayList<>();
     private Optional<MemberInstallation> installed = Optional.empty();
     private Optional<AgentChart> release = Optional.empty();
+    private boolean isGateUnused;
 
     @Test
     void readsLocationAndNetworksFromTheNodes() {
@@ -196,6 +197,17 @@ class JoinPlannerTest {
         assertThat(plan().managedGateway()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"old, true, new", "old, false, old", "mirrored, true, mirrored"})
+    void theGateFollowsTheAgentsImageOnlyIfThatRestartsNothingAndOverridesNoChoice(
+            String stored, boolean isUnused, String expected) {
+        installed = Optional.of(plan("--volumes", "--image=old").installation(CONTROL));
+        addMember("fra", "id", "volumeGateImage: " + stored);
+        isGateUnused = isUnused;
+
+        assertThat(spec("--image=new").volumeGateImage()).isEqualTo(expected);
+    }
+
     @Test
     void followsTheVolumeAgentOfAHelmRelease() {
         installChart("--volumes");
@@ -259,6 +271,13 @@ class JoinPlannerTest {
                 NAME,
                 CommandLine.populateCommand(new JoinOptions(), options),
                 new JoinPlanner.ObservedState(
-                        "id", "https://10.0.0.5:6443", NODES, installed, release, "ours", members));
+                        "id",
+                        "https://10.0.0.5:6443",
+                        NODES,
+                        installed,
+                        release,
+                        isGateUnused,
+                        "ours",
+                        members));
     }
 }

@@ -74,9 +74,9 @@ public record MemberCluster(
      *     other's pods without a gateway. Java: empty for an isolated network
      * @param mode Push: the control cluster connects to the API server. Pull: the agent connects to
      *     the control cluster
-     * @param volumeGateImage the image of the init container that fences protected workloads.
-     *     `portolan join --volumes` sets it once. A change restarts those workloads. Java: empty if
-     *     the member has no volume agent
+     * @param volumeGateImage the image of the init container that fences protected workloads. A
+     *     change restarts those workloads, so `portolan join --volumes` keeps it while the member
+     *     has protected volumes. Java: empty if the member has no volume agent
      * @param suspend whether to hold back all writes and deletes of copies in this cluster, and to
      *     place no new replicas there. Service imports and fencing continue
      * @param nodeGroups the node groups that the cluster's node autoscaler may extend. The nodes
