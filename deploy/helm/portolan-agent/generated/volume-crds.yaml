@@ -469,7 +469,6 @@ spec:
                         type: "string"
                         pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
                       retention:
-                        description: "The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."
                         type: "object"
                         properties:
                           latest:
@@ -485,23 +484,27 @@ spec:
                             maximum: 1000
                             minimum: 0
                             description: "The number of minutes whose last one is kept."
+                            default: 0
                           hourly:
                             type: "integer"
                             format: "int32"
                             maximum: 1000
                             minimum: 0
                             description: "The number of hours whose last one is kept."
+                            default: 24
                           daily:
                             type: "integer"
                             format: "int32"
                             maximum: 1000
                             minimum: 0
                             description: "The number of days in UTC whose last one is kept."
+                            default: 14
                           gracePeriod:
                             default: "168h"
                             description: "The time for which generations are kept after most of the data has vanished, and after the protection has ended. A backup is kept for this time if the next one is of another epoch, or has less than half of its data."
                             type: "string"
                             pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
+                        description: "The backups that the bucket keeps."
                       verifyInterval:
                         description: "The time after which the primary reads the newest backup back. Never if absent."
                         type: "string"

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.Retention;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,31 @@ final class RecoveryWritesTest {
                                         "{'metadata':{'name':'f'},'spec':{'application':'db','type':'Failover'}}")
                                 .text("message"))
                 .contains("portolan resume");
+    }
+
+    @Test
+    void oneFieldOfABucketsRetentionLeavesTheOthersAtTheirDefaults() {
+        String portolan = "/apis/portolan.dev/v1alpha1/";
+        String policy =
+                """
+                {'metadata':{'name':'a'},'spec':{'backup':{'location':'a','retention':{'gracePeriod':'30d'}}}}
+                """;
+        String location =
+                """
+                {'metadata':{'name':'a'},'spec':{'s3':{'bucket':'backups'},'controlCluster':{'retention':{'daily':0}},
+                 'credentialsRef':{'namespace':'portolan-system','name':'a'}}}
+                """;
+
+        assertThat(
+                        api.expect(201, "root", "POST", portolan + "replicationpolicies", policy)
+                                .json()
+                                .read(Retention.class, "spec", "backup", "retention"))
+                .isEqualTo(new Retention(2, 0, 24, 14, "30d"));
+        assertThat(
+                        api.expect(201, "root", "POST", portolan + "backuplocations", location)
+                                .json()
+                                .read(Retention.class, "spec", "controlCluster", "retention"))
+                .isEqualTo(new Retention(2, 24, 0));
     }
 
     @Test

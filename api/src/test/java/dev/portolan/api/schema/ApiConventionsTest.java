@@ -115,8 +115,9 @@ final class ApiConventionsTest {
                                         && field.description()
                                                 .matches(
                                                         ".*((Defaults to|default is)"
-                                                                + " [0-9A-Z]\\w*\\.|, the"
-                                                                + " default,|\\(default\\)).*")))
+                                                            + " [0-9A-Z]\\w*\\.|, the"
+                                                            + " default,|\\(default\\)|If"
+                                                            + " absent:).*")))
                 .isEmpty();
     }
 

@@ -14,14 +14,14 @@ import java.util.Optional;
  * @param location the name of a BackupLocation
  * @param interval the time between backups. Each is the newest snapshot, so they are at least a
  *     third of the RPO apart
- * @param retention the backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14
+ * @param retention the backups that the bucket keeps
  * @param verifyInterval the time after which the primary reads the newest backup back. Never if
  *     absent
  */
 public record BackupRule(
         @Required @OpenApi(minLength = 1, maxLength = 253) String location,
         @Defaulted @OpenApi(ref = "Duration") String interval,
-        Retention retention,
+        @Defaulted(eachField = true) Retention retention,
         @OpenApi(ref = "Duration") Optional<String> verifyInterval) {
     public BackupRule {
         if (location.isEmpty()) {

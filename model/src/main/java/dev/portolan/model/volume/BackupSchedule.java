@@ -12,10 +12,11 @@ import java.util.Optional;
  * The times at which backups are taken, and the ones that the bucket keeps.
  *
  * @param interval the time between backups
- * @param retention the backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14
+ * @param retention the backups that the bucket keeps
  */
 public record BackupSchedule(
-        @Defaulted @OpenApi(ref = "Duration") String interval, Retention retention) {
+        @Defaulted @OpenApi(ref = "Duration") String interval,
+        @Defaulted(eachField = true) Retention retention) {
     private static final Retention DEFAULT_RETENTION = new Retention(2, 24, 14);
 
     public BackupSchedule {
