@@ -30,12 +30,18 @@ public sealed interface Schema {
     /** Returns true if server-side apply owns and replaces the value as a whole. */
     boolean isAtomic();
 
+    /** The inclusive bounds of a string's length, or of the number of a list's items. */
+    record Size(int minimum, int maximum) {
+        public static final Size ANY = new Size(0, Integer.MAX_VALUE);
+    }
+
     /**
      * The schema of a string, number or boolean.
      *
      * @param format the OpenAPI format, such as {@code date-time}, {@code int64} or {@code byte};
      *     may be empty
      * @param enumValues the permitted values; empty to permit any
+     * @param length the number of a string's code points
      */
     record Scalar(
             Type type,
@@ -43,7 +49,8 @@ public sealed interface Schema {
             List<String> enumValues,
             Optional<Pattern> pattern,
             Optional<BigDecimal> minimum,
-            Optional<BigDecimal> maximum)
+            Optional<BigDecimal> maximum,
+            Size length)
             implements Schema {
         public enum Type {
             STRING,
@@ -61,7 +68,13 @@ public sealed interface Schema {
         /** Returns a scalar schema that constrains only the type. */
         public static Scalar of(Type type) {
             return new Scalar(
-                    type, "", List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+                    type,
+                    "",
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Size.ANY);
         }
 
         @Override
@@ -106,7 +119,8 @@ public sealed interface Schema {
      *
      * @param keys the fields that identify an item, for {@link ListType#MAP} only
      */
-    record ArraySchema(Schema items, ListType listType, List<String> keys) implements Schema {
+    record ArraySchema(Schema items, ListType listType, List<String> keys, Size size)
+            implements Schema {
         /** The values of {@code x-kubernetes-list-type}. */
         public enum ListType {
             /** The list is replaced as a whole. */
@@ -123,6 +137,11 @@ public sealed interface Schema {
                 throw new IllegalArgumentException(
                         "list type " + listType + " is inconsistent with the map keys " + keys);
             }
+        }
+
+        /** Creates the schema of a list of any size. */
+        public ArraySchema(Schema items, ListType listType, List<String> keys) {
+            this(items, listType, keys, Size.ANY);
         }
 
         @Override
@@ -197,7 +216,10 @@ public sealed interface Schema {
                 case ArraySchema original ->
                         atomic
                                 ? new ArraySchema(
-                                        original.items(), ArraySchema.ListType.ATOMIC, List.of())
+                                        original.items(),
+                                        ArraySchema.ListType.ATOMIC,
+                                        List.of(),
+                                        original.size())
                                 : original;
                 case Any ignored -> new Any(atomic);
                 case Scalar scalar -> scalar;

@@ -43,7 +43,7 @@ final class SchemaReader {
     }
 
     /**
-     * Returns a reader for applied definitions, which ignores the constraints of scalars. Their
+     * Returns a reader for applied definitions, which ignores the constraints of values. Their
      * patterns are untrusted RE2 syntax, and must never reach the JDK's backtracking matcher.
      */
     static SchemaReader forMerging() {
@@ -104,7 +104,16 @@ final class SchemaReader {
                 enumValues,
                 pattern(node.path("pattern")),
                 number(node.path("minimum")),
-                number(node.path("maximum")));
+                number(node.path("maximum")),
+                size(node, "Length"));
+    }
+
+    private Schema.Size size(JsonNode node, String unit) {
+        return readsConstraints
+                ? new Schema.Size(
+                        node.path("min" + unit).asInt(),
+                        node.path("max" + unit).asInt(Integer.MAX_VALUE))
+                : Schema.Size.ANY;
     }
 
     private static Optional<Pattern> pattern(JsonNode node) {
@@ -129,7 +138,7 @@ final class SchemaReader {
                     case "set" -> ArraySchema.ListType.SET;
                     default -> ArraySchema.ListType.ATOMIC;
                 };
-        return new ArraySchema(read(node.path("items")), listType, keys);
+        return new ArraySchema(read(node.path("items")), listType, keys, size(node, "Items"));
     }
 
     private Schema readObject(JsonNode node) {

@@ -10,6 +10,7 @@ import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ValidationReport.Cause;
 import dev.portolan.api.schema.ValidationReport.Problem;
 import dev.portolan.api.schema.structural.ValuePath;
+import dev.portolan.model.resource.MessageText;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,7 +53,10 @@ public final class SchemaValidator {
         return run(new SchemaValidator(false), schema, value);
     }
 
-    /** Like {@link #validate}, but accepts absent required fields and duplicate list items. */
+    /**
+     * Like {@link #validate}, but accepts absent required fields, duplicate list items and any
+     * size.
+     */
     public static ValidationReport validateTypes(Schema schema, JsonNode value) {
         return run(new SchemaValidator(true), schema, value);
     }
@@ -64,15 +68,36 @@ public final class SchemaValidator {
 
     private void check(Schema schema, JsonNode value, ValuePath path) {
         switch (schema.resolved()) {
-            case Scalar scalar ->
-                    ScalarValidator.validate(scalar, value)
-                            .ifPresent(violation ->
-                                    addProblem(path, violation.cause(), violation.message()));
+            case Scalar scalar -> checkScalar(scalar, value, path);
             case ObjectSchema objectSchema -> checkObject(objectSchema, value, path);
             case ArraySchema arraySchema -> checkList(arraySchema, value, path);
             case Schema.Any ignored -> {}
             case Schema.Ref ref -> throw new IllegalStateException("unresolved " + ref);
         }
+    }
+
+    private void checkScalar(Scalar scalar, JsonNode value, ValuePath path) {
+        var violation = ScalarValidator.validate(scalar, value);
+        if (violation.isPresent()) {
+            addProblem(path, violation.get().cause(), violation.get().message());
+        } else if (value.isTextual() && !scalar.length().equals(Schema.Size.ANY)) {
+            String text = value.asText();
+            checkSize(scalar.length(), text.codePointCount(0, text.length()), "character", path);
+        }
+    }
+
+    private void checkSize(Schema.Size allowed, int size, String unit, ValuePath path) {
+        if (typesOnly || (size >= allowed.minimum() && size <= allowed.maximum())) {
+            return;
+        }
+        String bound =
+                size < allowed.minimum()
+                        ? "at least " + MessageText.count(allowed.minimum(), unit)
+                        : "at most " + MessageText.count(allowed.maximum(), unit);
+        addProblem(
+                path,
+                Cause.FieldValueInvalid,
+                "Invalid value: must have " + bound + ", but has " + size);
     }
 
     private void checkObject(ObjectSchema objectSchema, JsonNode value, ValuePath path) {
@@ -119,6 +144,7 @@ public final class SchemaValidator {
         for (int i = 0; i < array.size(); i++) {
             check(arraySchema.items(), array.get(i), path.index(i));
         }
+        checkSize(arraySchema.size(), array.size(), "item", path);
         checkDuplicates(arraySchema, array, path);
     }
 

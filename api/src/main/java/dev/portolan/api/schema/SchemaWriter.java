@@ -53,6 +53,16 @@ final class SchemaWriter {
         scalar.pattern().ifPresent(pattern -> node.put("pattern", pattern.pattern()));
         scalar.minimum().ifPresent(minimum -> node.put("minimum", minimum));
         scalar.maximum().ifPresent(maximum -> node.put("maximum", maximum));
+        writeSize(scalar.length(), "Length", node);
+    }
+
+    static void writeSize(Schema.Size size, String unit, ObjectNode node) {
+        if (size.minimum() > 0) {
+            node.put("min" + unit, size.minimum());
+        }
+        if (size.maximum() < Integer.MAX_VALUE) {
+            node.put("max" + unit, size.maximum());
+        }
     }
 
     private void writeObject(ObjectSchema objectSchema, ObjectNode node) {
@@ -112,6 +122,7 @@ final class SchemaWriter {
     private void writeArray(ArraySchema arraySchema, ObjectNode node) {
         node.put("type", "array");
         node.set("items", write(arraySchema.items()));
+        writeSize(arraySchema.size(), "Items", node);
         switch (arraySchema.listType()) {
             case ATOMIC -> node.put("x-kubernetes-list-type", "atomic");
             case SET -> node.put("x-kubernetes-list-type", "set");

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
+
 class SchemaValidatorTest {
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -40,6 +42,40 @@ class SchemaValidatorTest {
                         "metadata.lables", "spec.clusterz", "spec.resourceSelectors[0].nam");
         assertThat(report.warnings()).startsWith("unknown field \"metadata.lables\"");
         assertThat(report.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    2 | 128 |                                       |
+                    1 | 128 | spec.csiAddons.members                | at least 2 items, but has 1
+                    3 | 0   | spec.csiAddons.members                | at most 2 items, but has 3
+                    2 | 129 | spec.csiAddons.volumeReplicationClass | at most 128 characters, but has 129
+                    """)
+    void enforcesTheSizesThatMembersEnforce(int members, int characters, String field, String bound)
+            throws JsonProcessingException {
+        ValidationReport report =
+                validate(
+                        """
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: ReplicationPolicy
+                        spec: {csiAddons: {members: %s, volumeReplicationClass: "%s"}}
+                        """
+                                .formatted(
+                                        List.of("a", "b", "c").subList(0, members),
+                                        "x".repeat(characters)));
+
+        assertThat(report.problems())
+                .isEqualTo(
+                        field == null
+                                ? List.of()
+                                : List.of(
+                                        new Problem(
+                                                field,
+                                                Cause.FieldValueInvalid,
+                                                "Invalid value: must have " + bound)));
     }
 
     @Test
