@@ -40,7 +40,7 @@ final class PolicyInvariants {
         int capacity =
                 decision.plan().verdicts().stream()
                         .filter(PolicyInvariants::isAdmitted)
-                        .mapToInt(PlacementVerdict::fits)
+                        .mapToInt(verdict -> verdict.fits().orElse(0))
                         .sum();
         assertThat(decision.placed())
                 .as("replicas placed, with capacity for %d", capacity)
@@ -66,7 +66,9 @@ final class PolicyInvariants {
                         floors.put(
                                 member,
                                 isAdmitted(decision.verdict(member))
-                                        ? Math.min(limit.min(), decision.verdict(member).fits())
+                                        ? Math.min(
+                                                limit.min(),
+                                                decision.verdict(member).fits().orElse(0))
                                         : 0);
                     });
         }
@@ -125,7 +127,9 @@ final class PolicyInvariants {
             if (verdict.refusedBy().isEmpty()) {
                 assigned.merge(domainOf.apply(member), verdict.replicas(), Integer::sum);
                 spare.merge(
-                        domainOf.apply(member), verdict.fits() - verdict.replicas(), Integer::sum);
+                        domainOf.apply(member),
+                        verdict.fits().orElse(0) - verdict.replicas(),
+                        Integer::sum);
             }
         }
         long used = assigned.values().stream().filter(count -> count > 0).count();

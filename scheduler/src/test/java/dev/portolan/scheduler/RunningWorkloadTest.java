@@ -204,7 +204,7 @@ final class RunningWorkloadTest {
                                                 .withoutVolumeAffinity()));
 
         assertThat(verdict(plan, "lon").allowsWithData()).isTrue();
-        assertThat(verdict(plan, "lon").fits()).isPositive();
+        assertThat(verdict(plan, "lon").fits().orElseThrow()).isPositive();
         assertThat(verdict(plan, "vir").lacksRoom()).isTrue();
     }
 
@@ -249,7 +249,7 @@ final class RunningWorkloadTest {
                                 .withObservedUsage("fra", pod.times(4))
                                 .requestWith(aPolicy("p")));
 
-        assertThat(verdict(plan, "fra").fits()).isEqualTo(4);
+        assertThat(verdict(plan, "fra").fits()).contains(4);
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 4));
     }
 

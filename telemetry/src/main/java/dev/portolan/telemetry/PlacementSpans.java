@@ -32,8 +32,8 @@ final class PlacementSpans {
                 Attributes.builder()
                         .put("portolan.cluster", verdict.cluster().value())
                         .put("portolan.replicas", verdict.replicas())
-                        .put("portolan.fits", verdict.fits())
                         .put("portolan.reason", verdict.reason());
+        verdict.fits().ifPresent(fits -> attributes.put("portolan.fits", fits));
         if (verdict.refusedBy().isEmpty()) {
             attributes.put("portolan.total", verdict.total());
             verdict.scores()

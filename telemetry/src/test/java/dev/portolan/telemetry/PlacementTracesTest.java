@@ -47,7 +47,7 @@ final class PlacementTracesTest {
                      "status": {"reason": "near its users", "verdicts": [
                        {"cluster": "fra", "replicas": 3, "fits": 9, "total": 80,
                         "scores": [{"name": "capacity", "value": 70, "weight": 1, "detail": "9 free"}]},
-                       {"cluster": "tyo", "replicas": 0, "fits": -1, "total": 0,
+                       {"cluster": "tyo", "replicas": 0, "total": 0,
                         "refusedBy": "taint", "reason": "reserved"}]}}
                     """);
 

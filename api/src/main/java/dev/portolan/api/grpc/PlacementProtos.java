@@ -221,9 +221,7 @@ final class PlacementProtos {
                         .setTotal(verdict.total())
                         .setRefusedBy(verdict.refusedBy())
                         .setReason(verdict.reason());
-        if (verdict.fits() >= 0) {
-            message.setFits(verdict.fits());
-        }
+        verdict.fits().ifPresent(message::setFits);
         verdict.scores()
                 .forEach(score ->
                         message.addScores(

@@ -50,7 +50,7 @@ final class FakePlacementOperations implements PlacementOperations {
             new PlacementVerdict(
                     new ClusterName("fra"),
                     2,
-                    9,
+                    Optional.of(9),
                     81.5,
                     List.of(
                             new PlacementVerdict.Score(
@@ -59,7 +59,13 @@ final class FakePlacementOperations implements PlacementOperations {
                     "gets 2 of 2");
     private static final PlacementVerdict REJECTED =
             new PlacementVerdict(
-                    new ClusterName("tyo"), 0, -1, 0, List.of(), "affinity", "area is apac");
+                    new ClusterName("tyo"),
+                    0,
+                    Optional.empty(),
+                    0,
+                    List.of(),
+                    "affinity",
+                    "area is apac");
 
     private final CountDownLatch slowCallReleased = new CountDownLatch(1);
     private final List<String> recordedCalls = new CopyOnWriteArrayList<>();

@@ -168,7 +168,7 @@ final class PlacementApiFixture implements AutoCloseable {
                                 new PlacementVerdict(
                                         member.name(),
                                         replicas,
-                                        replicas,
+                                        Optional.of(replicas),
                                         100,
                                         List.of(),
                                         "",

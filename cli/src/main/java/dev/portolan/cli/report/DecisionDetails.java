@@ -101,7 +101,7 @@ public record DecisionDetails(
         return new PlacementVerdict(
                 new ClusterName(verdict.getCluster()),
                 verdict.getReplicas(),
-                verdict.hasFits() ? verdict.getFits() : -1,
+                verdict.hasFits() ? Optional.of(verdict.getFits()) : Optional.empty(),
                 verdict.getTotal(),
                 verdict.getScoresList().stream()
                         .map(score ->

@@ -67,7 +67,10 @@ public enum VerdictTable {
                                         ? NONE
                                         : verdict.replicas()));
         columns.add(
-                column("FITS", verdicts, verdict -> verdict.fits() < 0 ? NONE : verdict.fits()));
+                column(
+                        "FITS",
+                        verdicts,
+                        verdict -> verdict.fits().map(String::valueOf).orElse(NONE)));
         columns.add(
                 column(
                         "SCORE",

@@ -46,7 +46,8 @@ class DrainWaiterTest implements DrainWaiter.Source {
     void namesATolerationAsTheReasonToStay() throws InterruptedException {
         var score = new PlacementVerdict.Score("stability", 100, 1, "");
         var verdict =
-                new PlacementVerdict(WEB.members().getFirst(), 1, 1, 100, List.of(score), "", "");
+                new PlacementVerdict(
+                        WEB.members().getFirst(), 1, Optional.of(1), 100, List.of(score), "", "");
         decision = new DecisionDetails(Revision.ZERO, "", WEB.spec().clusters(), List.of(verdict));
         var waiter = new DrainWaiter("fra", 600);
         var out = new PrintWriter(new StringWriter());

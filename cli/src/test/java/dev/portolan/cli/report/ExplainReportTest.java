@@ -38,7 +38,7 @@ class ExplainReportTest {
                 new PlacementVerdict(
                         FRA,
                         2,
-                        40,
+                        Optional.of(40),
                         87.25,
                         List.of(
                                 new PlacementVerdict.Score(
@@ -47,7 +47,13 @@ class ExplainReportTest {
                         "");
         PlacementVerdict refused =
                 new PlacementVerdict(
-                        TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
+                        TYO,
+                        0,
+                        Optional.empty(),
+                        0,
+                        List.of(),
+                        "affinity",
+                        "label area is apac, not emea");
 
         assertThat(
                         ExplainReport.of(
@@ -208,7 +214,8 @@ class ExplainReportTest {
                 SchedulerProfile.standard().scorers().stream()
                         .map(scorer -> new PlacementVerdict.Score(scorer.name(), 100, 1, reason))
                         .toList();
-        var verdicts = List.of(new PlacementVerdict(cluster, 0, 40, 100, scores, "", reason));
+        var verdicts =
+                List.of(new PlacementVerdict(cluster, 0, Optional.of(40), 100, scores, "", reason));
         var clusters = List.of(new ClusterReplicas(cluster, 2));
         var earlier = new Placement.Decision(Instant.EPOCH, clusters, reason);
 
@@ -232,7 +239,7 @@ class ExplainReportTest {
         return new PlacementVerdict(
                 cluster,
                 2,
-                40,
+                Optional.of(40),
                 87.25,
                 List.of(new PlacementVerdict.Score("latency", 91, 2, detail)),
                 "",

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.schema.OpenApi;
 import dev.portolan.model.schema.Required;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -15,7 +17,7 @@ import java.util.Set;
  *
  * @param cluster the name of the member cluster
  * @param replicas the number of replicas assigned to the cluster
- * @param fits the number of replicas that would fit, or -1 if it was not computed
+ * @param fits the number of replicas that would fit. Absent if it was not computed
  * @param total the weighted sum of the scores, from 0 to 100
  * @param scores the individual scores. Java: empty if rejected
  * @param refusedBy the filter that rejected the cluster. Empty if none did
@@ -25,7 +27,7 @@ import java.util.Set;
 public record PlacementVerdict(
         @Required ClusterName cluster,
         int replicas,
-        int fits,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @OpenApi(minimum = 0) Optional<Integer> fits,
         double total,
         List<Score> scores,
         String refusedBy,
@@ -111,7 +113,7 @@ public record PlacementVerdict(
      */
     public PlacementVerdict leftOut(String cause) {
         return allowsWithData() || lacksRoom()
-                ? new PlacementVerdict(cluster, 0, -1, 0, List.of(), LEFT_OUT, cause)
+                ? new PlacementVerdict(cluster, 0, Optional.empty(), 0, List.of(), LEFT_OUT, cause)
                 : this;
     }
 

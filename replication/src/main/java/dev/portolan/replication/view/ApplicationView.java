@@ -380,15 +380,9 @@ public record ApplicationView(
         if (!verdict.allowsWithData()) {
             return Optional.of(verdict.reason());
         }
-        boolean isTooSmall =
-                verdict.replicas() == 0 && verdict.fits() >= 0 && verdict.fits() < pods;
-        return isTooSmall
-                ? Optional.of(
-                        "it has room for "
-                                + verdict.fits()
-                                + " of "
-                                + MessageText.count(pods, "pod"))
-                : Optional.empty();
+        return verdict.fits()
+                .filter(fits -> verdict.replicas() == 0 && fits < pods)
+                .map(fits -> "it has room for " + fits + " of " + MessageText.count(pods, "pod"));
     }
 
     /** Returns the identity of the cluster that a member is now; empty if it is unknown. */

@@ -363,7 +363,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 new PlacementVerdict(
                                         name,
                                         0,
-                                        100,
+                                        Optional.of(100),
                                         0,
                                         List.of(),
                                         refusals.getOrDefault(name, ""),

@@ -141,7 +141,9 @@ final class FencingFixture {
                 Optional.of(PLACEMENT),
                 Maps.toMap(
                         members.keySet(),
-                        name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", "")),
+                        name ->
+                                new PlacementVerdict(
+                                        name, 0, Optional.of(1), 0, List.of(), "", "")),
                 members,
                 List.of(group),
                 attestedStopped,

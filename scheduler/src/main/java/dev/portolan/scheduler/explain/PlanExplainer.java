@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Builds the {@link Plan} of a scheduling decision, including its explanations. The summary is
@@ -192,7 +193,9 @@ public final class PlanExplainer {
                 new PlacementVerdict(
                         context.member(cluster).name(),
                         allocation.share(cluster),
-                        isCapacityRelevant(cluster) ? context.fit().maxPods(cluster) : -1,
+                        isCapacityRelevant(cluster)
+                                ? Optional.of(context.fit().maxPods(cluster))
+                                : Optional.empty(),
                         round(ranking.totalScore(cluster)),
                         scores,
                         isChosen || refusedBy == null ? "" : refusedBy.name(),

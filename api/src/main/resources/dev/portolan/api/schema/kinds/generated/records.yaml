@@ -91,14 +91,30 @@ dev.portolan.BackupRule:
   properties:
     location: {"type":"string","maxLength":253,"minLength":1,"description":"The name of a BackupLocation."}
     interval: {"$ref":"dev.portolan.Duration","default":"1h","description":"The time between backups. Each is the newest snapshot, so they are at least a third of the RPO apart."}
-    retention: {"$ref":"dev.portolan.Retention","description":"The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."}
+    retention:
+      type: "object"
+      properties:
+        latest: {"type":"integer","format":"int32","maximum":1000,"minimum":1,"default":2,"description":"The number of newest generations or backups."}
+        minutely: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of minutes whose last one is kept.","default":0}
+        hourly: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of hours whose last one is kept.","default":24}
+        daily: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of days in UTC whose last one is kept.","default":14}
+        gracePeriod: {"$ref":"dev.portolan.Duration","default":"168h","description":"The time for which generations are kept after most of the data has vanished, and after the protection has ended. A backup is kept for this time if the next one is of another epoch, or has less than half of its data."}
+      description: "The backups that the bucket keeps."
     verifyInterval: {"$ref":"dev.portolan.Duration","description":"The time after which the primary reads the newest backup back. Never if absent."}
   description: "The part of a ReplicationPolicy that sends snapshots to a bucket."
 dev.portolan.BackupSchedule:
   type: "object"
   properties:
     interval: {"$ref":"dev.portolan.Duration","default":"1h","description":"The time between backups."}
-    retention: {"$ref":"dev.portolan.Retention","description":"The backups that the bucket keeps. If absent: latest 2, hourly 24 and daily 14."}
+    retention:
+      type: "object"
+      properties:
+        latest: {"type":"integer","format":"int32","maximum":1000,"minimum":1,"default":2,"description":"The number of newest generations or backups."}
+        minutely: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of minutes whose last one is kept.","default":0}
+        hourly: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of hours whose last one is kept.","default":24}
+        daily: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of days in UTC whose last one is kept.","default":14}
+        gracePeriod: {"$ref":"dev.portolan.Duration","default":"168h","description":"The time for which generations are kept after most of the data has vanished, and after the protection has ended. A backup is kept for this time if the next one is of another epoch, or has less than half of its data."}
+      description: "The backups that the bucket keeps."
   description: "The times at which backups are taken, and the ones that the bucket keeps."
 dev.portolan.BackupStatus:
   type: "object"
@@ -563,7 +579,7 @@ dev.portolan.MemberClusterSpec:
     carbonIntensity: {"$ref":"dev.portolan.Decimal","description":"Grams of carbon dioxide equivalent per kWh. Defaults to the mean for the cloud region."}
     podNetwork: {"type":"string","description":"The name of the pod network. Clusters with the same value reach each other's pods without a gateway."}
     mode: {"type":"string","enum":["Push","Pull"],"default":"Push","description":"Push: the control cluster connects to the API server. Pull: the agent connects to the control cluster."}
-    volumeGateImage: {"type":"string","description":"The image of the init container that fences protected workloads. `portolan join --volumes` sets it once. A change restarts those workloads."}
+    volumeGateImage: {"type":"string","description":"The image of the init container that fences protected workloads. A change restarts those workloads, so `portolan join --volumes` keeps it while the member has protected volumes."}
     suspend: {"type":"boolean","description":"Whether to hold back all writes and deletes of copies in this cluster, and to place no new replicas there. Service imports and fencing continue."}
     nodeGroups: {"type":"array","items":{"$ref":"dev.portolan.NodeGroup"},"maxItems":32,"x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["name"],"description":"The node groups that the cluster's node autoscaler may extend. The nodes that they may still gain count as capacity."}
     managedGateway: {"$ref":"dev.portolan.ManagedGateway","description":"Present if Portolan runs a gateway in this cluster. `portolan join --gateway managed` sets it."}
@@ -923,7 +939,7 @@ dev.portolan.PlacementVerdict:
   properties:
     cluster: {"$ref":"dev.portolan.ClusterName","description":"The name of the member cluster."}
     replicas: {"type":"integer","format":"int32","description":"The number of replicas assigned to the cluster."}
-    fits: {"type":"integer","format":"int32","description":"The number of replicas that would fit, or -1 if it was not computed."}
+    fits: {"type":"integer","format":"int32","minimum":0,"description":"The number of replicas that would fit. Absent if it was not computed."}
     total: {"type":"number","format":"double","description":"The weighted sum of the scores, from 0 to 100."}
     scores: {"type":"array","items":{"$ref":"dev.portolan.PlacementVerdictScore"},"description":"The individual scores."}
     refusedBy: {"type":"string","description":"The filter that rejected the cluster. Empty if none did."}
@@ -1316,15 +1332,6 @@ dev.portolan.RetainedCopyTransfer:
     generation: {"$ref":"dev.portolan.Generation","description":"The snapshot's number."}
     to: {"$ref":"dev.portolan.VolumeGroupTarget","description":"The agent of the primary that receives it."}
   description: "A generation, and the primary that is to receive it."
-dev.portolan.Retention:
-  type: "object"
-  properties:
-    latest: {"type":"integer","format":"int32","maximum":1000,"minimum":1,"default":2,"description":"The number of newest generations or backups."}
-    minutely: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of minutes whose last one is kept."}
-    hourly: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of hours whose last one is kept."}
-    daily: {"type":"integer","format":"int32","maximum":1000,"minimum":0,"description":"The number of days in UTC whose last one is kept."}
-    gracePeriod: {"$ref":"dev.portolan.Duration","default":"168h","description":"The time for which generations are kept after most of the data has vanished, and after the protection has ended. A backup is kept for this time if the next one is of another epoch, or has less than half of its data."}
-  description: "The generations that each member keeps. One is kept if any of the rules selects it. A rule that has not found enough periods yet also keeps the oldest generation."
 dev.portolan.Revision:
   type: "string"
   description: "A position in the store's history, which increases by one for every changed object. It serves as the Kubernetes resourceVersion, the basis of scheduling plans and the DNS zone serial. It is distinct from the Raft log index and term."
