@@ -90,7 +90,7 @@ public final class ReplicationPlanner {
             String domain = failureDomain(member, input.policy());
             Optional<String> rejection =
                     usedDomains.contains(domain)
-                            ? Optional.of("shares " + input.policy().topologyKey() + " " + domain)
+                            ? Optional.of(describeShared(member, input.policy()))
                             : rejectionReason(input, member, now);
             if (rejection.isEmpty()) {
                 replicas.add(member.name());
@@ -172,6 +172,13 @@ public final class ReplicationPlanner {
     private static int rank(Input input, MemberCluster member) {
         int index = input.current().indexOf(member.name());
         return index < 0 ? Integer.MAX_VALUE : index;
+    }
+
+    private static String describeShared(MemberCluster member, ReplicationPolicy.Spec policy) {
+        return policy.topologyKey().equals("region") && member.spec().region().isEmpty()
+                ? "has no region; set it with `portolan join --region`, or topologyKey: cluster in"
+                      + " the policy"
+                : "shares " + policy.topologyKey() + " " + failureDomain(member, policy);
     }
 
     private static String failureDomain(MemberCluster member, ReplicationPolicy.Spec policy) {

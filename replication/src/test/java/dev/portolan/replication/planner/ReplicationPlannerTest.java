@@ -177,6 +177,20 @@ class ReplicationPlannerTest {
     }
 
     @Test
+    void saysWhatToDoAboutMembersWithoutARegion() {
+        ReplicationPlanner.Selection selection =
+                select(
+                        spec(1, "region"),
+                        List.of(),
+                        "",
+                        fra().inRegion("", ""),
+                        clusterWithStorage("lon").inRegion("", ""));
+
+        assertThat(selection.shortfall())
+                .contains("lon has no region; set it with `portolan join --region`");
+    }
+
+    @Test
     void honorsSchedulerRejectionsExceptForDataLocality() {
         assertThat(
                         select(
@@ -289,7 +303,8 @@ class ReplicationPlannerTest {
         List<MemberCluster> clusters = new ArrayList<>();
         Arrays.stream(members).map(MemberClusterFixture::build).forEach(clusters::add);
         PlacementVerdict verdict =
-                new PlacementVerdict(new ClusterName("lon"), 0, 0, 0, List.of(), refusedBy, "no");
+                new PlacementVerdict(
+                        new ClusterName("lon"), 0, Optional.of(0), 0, List.of(), refusedBy, "no");
         return planner.select(
                 new ReplicationPlanner.Input(
                         policy,
