@@ -14,9 +14,6 @@ import dev.portolan.grpc.placement.v1.PlaceRequest;
 import dev.portolan.grpc.plugin.v1.EvaluateRequest;
 import dev.portolan.grpc.replica.v1.FollowRequest;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,15 +33,6 @@ final class GrpcContract {
                     EvaluateRequest.getDescriptor().getFile());
 
     private GrpcContract() {}
-
-    /**
-     * Records the contract at release time.
-     *
-     * @param arguments the path of the test resource {@code released-protocol.txt}
-     */
-    public static void main(String[] arguments) throws IOException {
-        Files.write(Path.of(arguments[0]), lines());
-    }
 
     static Set<String> lines() {
         Set<String> lines = new TreeSet<>();
@@ -82,7 +70,9 @@ final class GrpcContract {
                             .formatted(
                                     field.getFullName(),
                                     field.getNumber(),
-                                    field.isRepeated() ? "repeated " : "",
+                                    field.isRepeated()
+                                            ? "repeated "
+                                            : proto.getProto3Optional() ? "optional " : "",
                                     type,
                                     field.getRealContainingOneof() == null
                                             ? ""

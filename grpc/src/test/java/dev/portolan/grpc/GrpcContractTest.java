@@ -5,22 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Checks that the gRPC APIs stay compatible with clients built against the last release. */
 final class GrpcContractTest {
     @Test
     void isBackwardCompatibleWithLastRelease() throws IOException {
-        List<String> released;
-        try (InputStream in = GrpcContractTest.class.getResourceAsStream("released-protocol.txt")) {
-            released = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        }
+        Path contract = Path.of("src/test/resources/dev/portolan/grpc/released-protocol.txt");
+        List<String> released = Files.readAllLines(contract);
         assertThat(released).hasSizeGreaterThan(100);
         assertThat(GrpcContract.lines())
                 .as("fields, enum values and methods may be added, but not changed or removed")
                 .containsAll(released);
+        if (Boolean.getBoolean("portolan.record")) {
+            Files.write(contract, GrpcContract.lines());
+        }
     }
 
     /** AIP-140 (reserved words), AIP-141 (signed numbers) and AIP-142 (times and durations). */

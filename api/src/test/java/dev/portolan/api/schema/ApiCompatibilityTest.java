@@ -19,10 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Refuses any change of a schema after which a stored object or a client could fail. With {@code
- * -Dportolan.record=true}, records the present schemas as the contract, which a release does.
+ * -Dportolan.record=true}, adds what is new to the contract, which a release does.
  */
 final class ApiCompatibilityTest {
     private static final Path CONTRACT =
@@ -31,7 +32,11 @@ final class ApiCompatibilityTest {
     @Test
     void schemasKeepTheRecordedContract() throws IOException {
         Map<String, JsonNode> present = new TreeMap<>();
-        ApiField.all().forEach(field -> present.put(field.path(), describe(field)));
+        ApiField.all()
+                .forEach(field ->
+                        present.put(field.kind().version() + "/" + field.path(), describe(field)));
+
+        assertThat(breaks(parse(Files.readAllLines(CONTRACT)), present)).isEmpty();
         if (Boolean.getBoolean("portolan.record")) {
             Files.write(
                     CONTRACT,
@@ -39,8 +44,6 @@ final class ApiCompatibilityTest {
                             .map(field -> field.getKey() + " " + field.getValue())
                             .toList());
         }
-
-        assertThat(breaks(parse(Files.readAllLines(CONTRACT)), present)).isEmpty();
     }
 
     @ParameterizedTest
@@ -57,6 +60,10 @@ final class ApiCompatibilityTest {
                     A.b {}                         | A.b {'enum':['x']}                    | A.b allows fewer values
                     A.b {'minimum':0}              | A.b {'minimum':1}                     | A.b allows fewer values
                     A.b {}                         | A.b {'maximum':1}                     | A.b allows fewer values
+                    A.b {'maxLength':9}            | A.b {'maxLength':8}                   | A.b allows fewer values
+                    A.b {}                         | A.b {'minItems':1}                    | A.b allows fewer values
+                    A {'offers':['status','pl']}   | A {'offers':['status']}               | A no longer offers "pl"
+                    A {'offers':['status']}        | A {'offers':['status','pl']}          |
                     A.b {}                         | A.b {'required':true}                 | A.b is newly required
                     A {}                           | A {};A.b {'required':true}            | A.b is newly required
                     A {}                           | A {};A.b {};A.b.c {'required':true}   |
@@ -85,6 +92,11 @@ final class ApiCompatibilityTest {
                     problems.add(path + " has another " + keyword);
                 }
             }
+            List<JsonNode> offers = after.path("offers").valueStream().toList();
+            before.path("offers")
+                    .valueStream()
+                    .filter(name -> !offers.contains(name))
+                    .forEach(name -> problems.add(path + " no longer offers " + name));
             if (isNarrower(before, after)) {
                 problems.add(path + " allows fewer values");
             }
@@ -109,10 +121,14 @@ final class ApiCompatibilityTest {
         return (after.has("enum")
                         && !(before.has("enum")
                                 && before.get("enum").valueStream().allMatch(values::contains)))
-                || after.path("minimum").asDouble(-infinity)
-                        > before.path("minimum").asDouble(-infinity)
-                || after.path("maximum").asDouble(infinity)
-                        < before.path("maximum").asDouble(infinity);
+                || Stream.of("minimum", "minLength", "minItems")
+                        .anyMatch(bound ->
+                                after.path(bound).asDouble(-infinity)
+                                        > before.path(bound).asDouble(-infinity))
+                || Stream.of("maximum", "maxLength", "maxItems")
+                        .anyMatch(bound ->
+                                after.path(bound).asDouble(infinity)
+                                        < before.path(bound).asDouble(infinity));
     }
 
     private static Map<String, JsonNode> parse(List<String> lines) {
@@ -132,9 +148,10 @@ final class ApiCompatibilityTest {
                     "served",
                     "%s %s %s"
                             .formatted(
-                                    kind.version(),
+                                    kind.group(),
                                     kind.plural(),
                                     kind.namespaced() ? "Namespaced" : "Cluster"));
+            facts.set("offers", Json.array(offersOf(kind)));
         }
         switch (field.schema()) {
             case Schema.Scalar scalar -> {
@@ -146,14 +163,30 @@ final class ApiCompatibilityTest {
                 scalar.pattern().ifPresent(pattern -> facts.put("pattern", pattern.pattern()));
                 scalar.minimum().ifPresent(minimum -> facts.put("minimum", minimum.longValue()));
                 scalar.maximum().ifPresent(maximum -> facts.put("maximum", maximum.longValue()));
+                SchemaWriter.writeSize(scalar.length(), "Length", facts);
             }
-            case Schema.ArraySchema list ->
-                    facts.put("type", "LIST").put("merge", list.listType() + "" + list.keys());
+            case Schema.ArraySchema list -> {
+                facts.put("type", "LIST").put("merge", list.listType() + "" + list.keys());
+                SchemaWriter.writeSize(list.size(), "Items", facts);
+            }
             case Schema.ObjectSchema object ->
                     facts.put("type", object.isAtomic() ? "ATOMIC_OBJECT" : "OBJECT");
-            case Schema.Any _, Schema.Ref _ -> facts.put("type", "ANY");
+            case Schema.Any _, Schema.Ref _ ->
+                    facts.put("type", field.schema().isAtomic() ? "ATOMIC_ANY" : "ANY");
         }
         field.defaultValue().ifPresent(value -> facts.set("default", value));
         return field.isRequired() ? facts.put("required", true) : facts;
+    }
+
+    /** Returns the other names and the subresources, which scripts may use. */
+    private static List<String> offersOf(ServedKind kind) {
+        List<String> offers = new ArrayList<>(List.of(kind.names().singular()));
+        offers.addAll(kind.names().shortNames());
+        offers.addAll(kind.names().categories());
+        if (kind.hasStatus()) {
+            offers.add("/status");
+        }
+        kind.scale().ifPresent(_ -> offers.add("/scale"));
+        return offers;
     }
 }
