@@ -1,6 +1,7 @@
 # An ordinary PostgreSQL StatefulSet, which postgres-protection.yaml protects. Its image is for the lab; load it into each member with:
 #   scripts/lab load MEMBER "$(scripts/postgres-image)"
-# With another image, make sure that the data directory lies inside the claim.
+# Elsewhere, use postgres:18 and set POSTGRES_PASSWORD. With an official image up to 17, mount the claim at /var/lib/postgresql/data
+# and set PGDATA to a directory in it; otherwise the data lies outside the claim.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: postgres}

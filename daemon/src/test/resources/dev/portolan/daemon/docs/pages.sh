@@ -136,7 +136,7 @@ case "$page" in
     */failing-over.md)
         postgres
         replace '--from MEMBER' "--from $primary"
-        replace '--to lon' "--to $([[ "$primary" == gcp-london ]] && echo azure-virginia || echo gcp-london) --yes"
+        replace '--to MEMBER' "--to $([[ "$primary" == gcp-london ]] && echo azure-virginia || echo gcp-london) --yes"
         replace 'portolan dr failback' 'await_protection; portolan dr failback --yes'
         ;;
     */gitops.md)
