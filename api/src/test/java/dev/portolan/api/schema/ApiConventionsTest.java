@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Checks the schemas of Portolan's kinds against Kubernetes' API conventions. */
 final class ApiConventionsTest {
@@ -109,15 +110,14 @@ final class ApiConventionsTest {
 
     @Test
     void aFixedDefaultIsInTheSchemaAndNotOnlyInTheDescription() {
+        var namesDefault =
+                Pattern.compile(
+                        "(Defaults to|default is) [0-9A-Z]\\w*\\.|, the default,|\\(default\\)"
+                                + "|If absent:");
         assertThat(
                         authored(field ->
                                 field.defaultValue().isEmpty()
-                                        && field.description()
-                                                .matches(
-                                                        ".*((Defaults to|default is)"
-                                                            + " [0-9A-Z]\\w*\\.|, the"
-                                                            + " default,|\\(default\\)|If"
-                                                            + " absent:).*")))
+                                        && namesDefault.matcher(field.description()).find()))
                 .isEmpty();
     }
 

@@ -177,7 +177,7 @@ public final class ReplicationPlanner {
     private static String describeShared(MemberCluster member, ReplicationPolicy.Spec policy) {
         return policy.topologyKey().equals("region") && member.spec().region().isEmpty()
                 ? "has no region; set it with `portolan join --region`, or topologyKey: cluster in"
-                      + " the policy"
+                        + " the policy"
                 : "shares " + policy.topologyKey() + " " + failureDomain(member, policy);
     }
 
