@@ -113,6 +113,32 @@ class JoinIT {
 
     @Test
     @Tag("long")
+    void aSecondJoinCorrectsAMistypedImageAlsoForTheGate() {
+        String image =
+                federation
+                        .member("beta")
+                        .in("portolan-system")
+                        .field("deployment/portolan-agent", "{..containers[0].image}");
+        try {
+            CommandResult mistyped =
+                    federation.join("beta", "--volumes", "--image=localhost/typo:1", "--timeout=5");
+            assertThat(mistyped.exitCode()).isOne();
+            assertThat(gateImageOf("beta")).isEqualTo("localhost/typo:1");
+
+            federation.join("beta", "--image=" + image).success();
+
+            assertThat(gateImageOf("beta")).isEqualTo(image);
+        } finally {
+            federation.join("beta", "--image=" + image, "--volumes=false").success();
+        }
+    }
+
+    private String gateImageOf(String member) {
+        return federation.control().field("membercluster/" + member, "{.spec.volumeGateImage}");
+    }
+
+    @Test
+    @Tag("long")
     void doctorFindsDamageAndAJoinRepairsIt() {
         LabKubectl beta = federation.member("beta").in("kube-system");
         int budgets =
