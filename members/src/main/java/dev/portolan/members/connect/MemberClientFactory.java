@@ -42,6 +42,12 @@ public final class MemberClientFactory implements MemberClients {
 
     private static final int EVENT_LOOPS = 2;
 
+    /**
+     * The threads that build TLS contexts, which never wait for a member. Vert.x starts one for
+     * each task until it has this many, by default 20, and never ends them.
+     */
+    private static final int TLS_SETUP_THREADS = 2;
+
     private final KubernetesSerialization serialization = new DocumentSerialization();
     private final Vertx vertx;
     private final ExecutorService taskExecutor;
@@ -54,6 +60,7 @@ public final class MemberClientFactory implements MemberClients {
                 Vertx.vertx(
                         new VertxOptions()
                                 .setEventLoopPoolSize(EVENT_LOOPS)
+                                .setInternalBlockingPoolSize(TLS_SETUP_THREADS)
                                 .setUseDaemonThread(true));
         ((VertxInternal) vertx)
                 .nettyEventLoopGroup()

@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.VertxInternal;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 @Timeout(30)
 class MemberClientFactoryIT {
@@ -177,6 +179,21 @@ class MemberClientFactoryIT {
                 await().untilAsserted(() ->
                         assertThat(seen).containsOnly(text).hasSize(event.length - 1));
             }
+        }
+    }
+
+    @Test
+    void laterConnectionsStartNoFurtherThreads() {
+        try (var clients = new MemberClientFactory(TIMEOUT)) {
+            var vertx = (VertxInternal) clients.vertx();
+
+            assertThat(
+                            Stream.generate(() ->
+                                            vertx.executeBlockingInternal(Thread::currentThread)
+                                                    .await())
+                                    .limit(20)
+                                    .distinct())
+                    .hasSize(2);
         }
     }
 
