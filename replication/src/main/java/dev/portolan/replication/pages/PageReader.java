@@ -16,7 +16,8 @@ import java.util.Optional;
  * next call. Not thread-safe.
  */
 public final class PageReader implements AutoCloseable {
-    private static final int MAX_OPEN_PACKS = 96;
+    /** Every transfer, backup and scrub of every group has a reader, so this multiplies. */
+    private static final int MAX_OPEN_PACKS = 16;
 
     private final PageStore store;
     private final ByteBuffer page = ByteBuffer.allocateDirect(PageDigest.PAGE_BYTES);
