@@ -68,8 +68,15 @@ class SoakIT {
         this.lab = lab;
         installControlCluster();
         processes = new LabProcesses(lab);
+        // Hourly and daily snapshots would accumulate for three days, and look like a leak.
         String policy =
-                "rpo: %ds\n  backup: {location: offsite, interval: 30s}".formatted(RPO.toSeconds());
+                """
+                rpo: %ds
+                  retention: {hourly: 0, daily: 0}
+                  backup: {location: offsite, interval: 30s}
+                """
+                        .formatted(RPO.toSeconds())
+                        .strip();
         postgres =
                 new ProtectedPostgres(
                         lab,
