@@ -122,7 +122,7 @@ class JoinIT {
         try {
             CommandResult mistyped =
                     federation.join("beta", "--volumes", "--image=localhost/typo:1", "--timeout=5");
-            assertThat(mistyped.exitCode()).isOne();
+            assertThat(mistyped.exitCode()).as("the code of a timeout").isEqualTo(5);
             assertThat(gateImageOf("beta")).isEqualTo("localhost/typo:1");
 
             federation.join("beta", "--image=" + image).success();
