@@ -45,10 +45,6 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-replication</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.portolan</groupId>
       <artifactId>portolan-compat</artifactId>
     </dependency>
     <dependency>
@@ -75,6 +71,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-replication</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -1,15 +1,17 @@
 package dev.portolan.cli.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.Futures;
 
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.object.ObjectFields;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.replication.linux.Descriptor;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -36,6 +39,12 @@ import java.util.stream.Collectors;
 public final class DivergenceFetcher {
     private static final int MAX_ERROR_BYTES = 2048;
     private static final Pattern POD_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
+
+    /** The main class in the agent's image that writes a tar archive, and then its SHA-256. */
+    static final String ARCHIVER = "dev.portolan.replication.generation.DivergenceArchive";
+
+    private static final int DIGEST_BYTES = 32;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     @FunctionalInterface
     private interface OutputReader<T> {
@@ -88,7 +97,7 @@ public final class DivergenceFetcher {
                         .orElseThrow(() ->
                                 new ClientException(
                                         "no volume agent is running on node "
-                                                + Descriptor.printable(kept.node())
+                                                + MessageText.printable(kept.node())
                                                 + " of "
                                                 + kept.member())));
     }
@@ -108,7 +117,7 @@ public final class DivergenceFetcher {
         String group = application.namespace() + "_" + application.name() + "_" + kept.group();
         if (!group.matches("[a-z0-9][a-z0-9._-]*")) {
             throw new ClientException(
-                    Descriptor.printable(group) + " is not the name of a volume group");
+                    MessageText.printable(group) + " is not the name of a volume group");
         }
         Path target = directory.resolve(group + "-e" + kept.epoch() + ".tar");
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
@@ -130,7 +139,7 @@ public final class DivergenceFetcher {
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         "/opt/portolan/portolan.jar",
-                        DivergenceArchive.class.getName(),
+                        ARCHIVER,
                         "/var/lib/portolan-volumes/"
                                 + group
                                 + "/divergence-e"
@@ -139,7 +148,7 @@ public final class DivergenceFetcher {
         Path partial = Files.createTempFile(directory, "portolan-fetch-", ".partial");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> discardAtExit(partial)));
         try (var out = new FileOutputStream(partial.toFile())) {
-            if (!run(arguments, in -> DivergenceArchive.receive(in, out, progress))) {
+            if (!run(arguments, in -> receive(in, out, progress))) {
                 throw new ClientException(
                         "the archive from " + kept.member() + " arrived incomplete; try again");
             }
@@ -190,7 +199,7 @@ public final class DivergenceFetcher {
             errors.transferTo(OutputStream.nullOutputStream());
             return message.lines()
                     .filter(line -> !line.startsWith("NOTE: Picked up"))
-                    .map(line -> Descriptor.printable(line.replace('"', '\'')))
+                    .map(line -> MessageText.printable(line.replace('"', '\'')))
                     .collect(Collectors.joining("; "));
         }
     }
@@ -201,5 +210,27 @@ public final class DivergenceFetcher {
         } catch (IOException e) {
             throw new ClientException("this command needs kubectl on the PATH", e);
         }
+    }
+
+    /**
+     * Copies the archiver's output without the digest, and returns false if it is incomplete.
+     *
+     * @param progress receives the number of bytes so far
+     */
+    private static boolean receive(InputStream in, OutputStream out, LongConsumer progress)
+            throws IOException {
+        Hasher digest = Hashing.sha256().newHasher();
+        // The buffer starts with the newest bytes, which are the digest if nothing follows.
+        byte[] buffer = Arrays.copyOf(in.readNBytes(DIGEST_BYTES), DIGEST_BYTES + BUFFER_BYTES);
+        long total = 0;
+        int count;
+        while ((count = in.read(buffer, DIGEST_BYTES, BUFFER_BYTES)) >= 0) {
+            digest.putBytes(buffer, 0, count);
+            out.write(buffer, 0, count);
+            System.arraycopy(buffer, count, buffer, 0, DIGEST_BYTES);
+            total += count;
+            progress.accept(total);
+        }
+        return Arrays.equals(digest.hash().asBytes(), Arrays.copyOf(buffer, DIGEST_BYTES));
     }
 }

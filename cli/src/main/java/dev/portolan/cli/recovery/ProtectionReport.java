@@ -3,10 +3,10 @@ package dev.portolan.cli.recovery;
 import dev.portolan.cli.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
-import dev.portolan.replication.linux.Descriptor;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -138,7 +138,7 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
                         kept.member(),
                         kept.bytes(),
                         kept.epoch(),
-                        kept.node().isEmpty() ? "" : Descriptor.printable(kept.node()) + ":",
-                        Descriptor.printable(kept.path()));
+                        kept.node().isEmpty() ? "" : MessageText.printable(kept.node()) + ":",
+                        MessageText.printable(kept.path()));
     }
 }

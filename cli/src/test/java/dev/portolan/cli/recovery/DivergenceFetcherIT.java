@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.replication.generation.DivergenceArchive;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,11 @@ class DivergenceFetcherIT {
                             """));
 
     @TempDir Path root;
+
+    @Test
+    void namesTheAgentsProgram() {
+        assertThat(DivergenceFetcher.ARCHIVER).isEqualTo(DivergenceArchive.class.getName());
+    }
 
     @Test
     void hostileNamesSurviveAndNoLinkIsFollowed() throws Exception {

@@ -95,4 +95,16 @@ public final class MessageText {
         return message.substring(0, Character.isLowSurrogate(message.charAt(end)) ? end - 1 : end)
                 + ELLIPSIS;
     }
+
+    /** Escapes the bytes of a name that are not printable ASCII, so that it is safe in a log. */
+    public static String printable(String name) {
+        var text = new StringBuilder();
+        name.chars()
+                .forEach(c ->
+                        text.append(
+                                (c >= ' ' && c <= '~' && c != '"')
+                                        ? Character.toString(c)
+                                        : "\\x%02x".formatted(c)));
+        return text.toString();
+    }
 }

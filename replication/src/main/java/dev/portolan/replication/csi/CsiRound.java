@@ -2,6 +2,7 @@ package dev.portolan.replication.csi;
 
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.SnapshotReport;
@@ -11,7 +12,6 @@ import dev.portolan.replication.agent.GroupClaims;
 import dev.portolan.replication.agent.StorageSnapshots;
 import dev.portolan.replication.agent.StorageSnapshots.Deadline;
 import dev.portolan.replication.csi.TemporaryObjects.Reference;
-import dev.portolan.replication.linux.Descriptor;
 import dev.portolan.replication.node.HolderPod;
 
 import java.nio.file.Path;
@@ -254,7 +254,7 @@ final class CsiRound implements StorageSnapshots.Round {
                     reference.key()
                             + " to be "
                             + state
-                            + (error.isEmpty() ? "" : ": " + Descriptor.printable(excerpt)));
+                            + (error.isEmpty() ? "" : ": " + MessageText.printable(excerpt)));
         });
     }
 

@@ -1,6 +1,6 @@
 package dev.portolan.replication.generation;
 
-import dev.portolan.replication.linux.Descriptor;
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.replication.linux.OpenDirectory;
 
 import java.util.List;
@@ -28,13 +28,14 @@ public final class EntryPath implements Comparable<EntryPath> {
         this.depth = depth;
         if (!OpenDirectory.isName(name) || name.length() > 255) {
             throw new IllegalArgumentException(
-                    "\"" + Descriptor.printable(name) + "\" is not a file name");
+                    "\"" + MessageText.printable(name) + "\" is not a file name");
         }
         if (depth > GenerationLimits.MAX_DEPTH
                 || joined.length() > GenerationLimits.MAX_PATH_BYTES) {
             throw new IllegalArgumentException(
                     "the path "
-                            + Descriptor.printable(joined.substring(0, 200).replace(SEPARATOR, "/"))
+                            + MessageText.printable(
+                                    joined.substring(0, 200).replace(SEPARATOR, "/"))
                             + "... has more than "
                             + GenerationLimits.MAX_DEPTH
                             + " levels or "
@@ -127,6 +128,6 @@ public final class EntryPath implements Comparable<EntryPath> {
 
     @Override
     public String toString() {
-        return Descriptor.printable(joined.replace(SEPARATOR, "/"));
+        return MessageText.printable(joined.replace(SEPARATOR, "/"));
     }
 }

@@ -20,7 +20,7 @@ import java.nio.file.Path;
  * href="https://www.gnu.org/software/tar/manual/html_node/Old-GNU-Format.html">sparse member</a>.
  * Use an instance once.
  */
-public final class TarWriter {
+final class TarWriter {
     private static final int BLOCK_BYTES = 512;
     private static final int NAME_BYTES = 100;
     private static final int BUFFER_BYTES = 1 << 18;

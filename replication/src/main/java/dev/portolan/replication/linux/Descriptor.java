@@ -1,5 +1,6 @@
 package dev.portolan.replication.linux;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.replication.linux.SystemCall.Scratch;
 
 import java.io.IOException;
@@ -88,7 +89,7 @@ public sealed class Descriptor implements AutoCloseable
         Scratch scratch = Scratch.current();
         scratch.data.put(0, value.getBytes(StandardCharsets.ISO_8859_1));
         check(
-                "set the attribute " + printable(name) + " of",
+                "set the attribute " + MessageText.printable(name) + " of",
                 SystemCall.SETXATTR.call(
                         self(), scratch.text(1, name), scratch.dataAddress, value.length(), 0));
     }
@@ -133,21 +134,9 @@ public sealed class Descriptor implements AutoCloseable
         return result;
     }
 
-    /** Escapes the bytes of a name that are not printable ASCII, so that it is safe in a log. */
-    public static String printable(String name) {
-        var text = new StringBuilder();
-        name.chars()
-                .forEach(c ->
-                        text.append(
-                                (c >= ' ' && c <= '~' && c != '"')
-                                        ? Character.toString(c)
-                                        : "\\x%02x".formatted(c)));
-        return text.toString();
-    }
-
     @Override
     public final String toString() {
-        return printable(path);
+        return MessageText.printable(path);
     }
 
     @Override

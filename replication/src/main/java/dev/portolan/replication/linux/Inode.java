@@ -1,5 +1,6 @@
 package dev.portolan.replication.linux;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.replication.linux.SystemCall.Scratch;
 
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class Inode extends Descriptor {
                 SystemCall.OPENAT.call(
                         AT_FDCWD, Scratch.current().text(0, bytes), O_PATH | O_CLOEXEC);
         if (fd < 0) {
-            throw new ErrnoException("open", printable(bytes), (int) -fd);
+            throw new ErrnoException("open", MessageText.printable(bytes), (int) -fd);
         }
         return new Inode((int) fd, bytes);
     }

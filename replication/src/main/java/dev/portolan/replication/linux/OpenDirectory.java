@@ -1,5 +1,6 @@
 package dev.portolan.replication.linux;
 
+import dev.portolan.model.resource.MessageText;
 import dev.portolan.replication.linux.SystemCall.Scratch;
 
 import org.jspecify.annotations.Nullable;
@@ -206,14 +207,15 @@ public final class OpenDirectory extends Descriptor {
 
     private static long name(int slot, String name) {
         if (!isName(name)) {
-            throw new IllegalArgumentException(printable(name) + " is not a file name");
+            throw new IllegalArgumentException(MessageText.printable(name) + " is not a file name");
         }
         return Scratch.current().text(slot, name);
     }
 
     private int check(String operation, String name, long result) throws ErrnoException {
         if (result < 0) {
-            throw new ErrnoException(operation, printable(path + "/" + name), (int) -result);
+            throw new ErrnoException(
+                    operation, MessageText.printable(path + "/" + name), (int) -result);
         }
         return (int) result;
     }
