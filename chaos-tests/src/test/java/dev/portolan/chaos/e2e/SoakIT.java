@@ -100,6 +100,7 @@ class SoakIT {
             endHealthyPhase();
             installAgents(programs, "--volumes");
             postgres.start();
+            fillWriteAheadLog();
             soak();
             assertThat(postgres.newlyLost()).as("commits lost without a failover").isEmpty();
             postgres.assertOneWriterAtATime();
@@ -158,6 +159,17 @@ class SoakIT {
             lab.control().run("delete", "configmap/ballast", "--ignore-not-found");
             lab.control().run("create", "configmap", "ballast", "--from-file=" + file);
         }
+    }
+
+    /**
+     * PostgreSQL reuses up to 80 MiB of log files. The soak's own commits would fill them only
+     * after the warm-up, and the growing volume would look like a leak of its agents.
+     */
+    private void fillWriteAheadLog() {
+        postgres.sql(
+                "select count(pg_logical_emit_message(false, 'ballast', md5(random()::text)))"
+                        + " from generate_series(1, 780000)");
+        postgres.sql("checkpoint");
     }
 
     private void installAgents(LabPrograms programs, String... options) throws IOException {
