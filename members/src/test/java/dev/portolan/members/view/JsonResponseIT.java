@@ -9,8 +9,6 @@ import com.google.common.collect.Multiset;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.connect.LoopbackClients;
 import dev.portolan.members.connect.MemberClientFactory;
-import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 
@@ -70,13 +68,8 @@ class JsonResponseIT {
                         .listen(0, "127.0.0.1")
                         .await()
                         .actualPort();
-        var anonymous = new MemberCredentials(Optional.empty(), Optional.empty(), Optional.empty());
-        try (var clients = new MemberClientFactory(Duration.ofSeconds(5));
-                var connection =
-                        new MemberConnection(
-                                member,
-                                clients.open("http://127.0.0.1:" + port, anonymous),
-                                Duration.ofSeconds(5));
+        try (var clients = new MemberClientFactory(LoopbackClients.TIMEOUT);
+                var connection = LoopbackClients.connection(clients, member, port);
                 var client = LoopbackClients.streaming(vertx, member, port)) {
             var reader =
                     new ResourceMetricsReader(
