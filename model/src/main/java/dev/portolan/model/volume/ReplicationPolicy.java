@@ -37,7 +37,8 @@ public record ReplicationPolicy(String name, Spec spec) {
      *     application stops while it has no replica
      * @param replicas the number of copies in other members. 0 needs backup, and suits a federation
      *     of one member
-     * @param topologyKey the failure domain that the primary and the copies must not share
+     * @param topologyKey the failure domain that the primary and the copies must not share. Members
+     *     that name no region, or no provider, count as sharing one
      * @param fencing the settings that stop a former primary from writing
      * @param autoFailover the settings for automatic failover
      * @param storageClassMap the replacement for each storage class, in the members that lack it.

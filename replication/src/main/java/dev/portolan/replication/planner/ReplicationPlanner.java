@@ -175,22 +175,22 @@ public final class ReplicationPlanner {
     }
 
     private static String describeShared(MemberCluster member, ReplicationPolicy.Spec policy) {
-        return policy.topologyKey().equals("region") && member.spec().region().isEmpty()
-                ? "has no region; set it with `portolan join --region`, or topologyKey: cluster in"
-                        + " the policy"
-                : "shares " + policy.topologyKey() + " " + failureDomain(member, policy);
+        String key = policy.topologyKey();
+        String value = key.equals("region") ? member.spec().region() : member.spec().provider();
+        return value.isEmpty()
+                ? "has no %s; set it with `portolan join --%s`, or topologyKey: cluster in the policy"
+                        .formatted(key, key)
+                : "shares " + key + " " + failureDomain(member, policy);
     }
 
+    /** Members that do not name their domain count as one: nothing shows that they are apart. */
     private static String failureDomain(MemberCluster member, ReplicationPolicy.Spec policy) {
         // Members that share their storage are close to each other.
-        String domain =
-                switch (policy.sharedStorage().isPresent() ? "cluster" : policy.topologyKey()) {
-                    case "region" -> member.spec().provider() + "/" + member.spec().region();
-                    case "provider" -> member.spec().provider();
-                    case "cluster" -> member.name().value();
-                    default -> member.labels().getOrDefault(policy.topologyKey(), "");
-                };
-        return domain.isEmpty() ? member.name().value() : domain;
+        return switch (policy.sharedStorage().isPresent() ? "cluster" : policy.topologyKey()) {
+            case "region" -> member.spec().provider() + "/" + member.spec().region();
+            case "provider" -> member.spec().provider();
+            default -> member.name().value();
+        };
     }
 
     /** Returns the reason why a member cannot hold a replica, apart from its failure domain. */

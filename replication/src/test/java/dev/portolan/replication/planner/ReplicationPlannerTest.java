@@ -20,6 +20,8 @@ import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.ReplicationOptions;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,18 +178,19 @@ class ReplicationPlannerTest {
                 .contains("vir has no default storage class");
     }
 
-    @Test
-    void saysWhatToDoAboutMembersWithoutARegion() {
+    @ParameterizedTest
+    @ValueSource(strings = {"region", "provider"})
+    void membersThatNameNoFailureDomainShareOne(String key) {
         ReplicationPlanner.Selection selection =
                 select(
-                        spec(1, "region"),
+                        spec(1, key),
                         List.of(),
                         "",
                         fra().inRegion("", ""),
                         clusterWithStorage("lon").inRegion("", ""));
 
         assertThat(selection.shortfall())
-                .contains("lon has no region; set it with `portolan join --region`");
+                .contains("lon has no %s; set it with `portolan join --%s`".formatted(key, key));
     }
 
     @Test
