@@ -23,5 +23,6 @@ spec:
   replicas:
     mode: Divide
     division: KubeFed
-    weights: [{clusters: {clusterNames: [aws-frankfurt, gcp-london]}, weight: 1}]
-    limits: [{clusters: {clusterNames: [aws-frankfurt]}, min: 4}]
+    perCluster:
+      - {clusters: {clusterNames: [aws-frankfurt]}, weight: 1, min: 4}
+      - {clusters: {clusterNames: [gcp-london]}, weight: 1}

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Each cluster's weight and replica limits, from the first matching entries of a policy. Clusters
- * are fleet indexes. Immutable.
+ * Each cluster's weight and replica limits, from the first matching entry of a policy. Clusters are
+ * fleet indexes. Immutable.
  */
 final class ClusterPreferences {
     private final int[] weights;
@@ -20,22 +20,17 @@ final class ClusterPreferences {
         weights = new int[fleet.size()];
         min = new int[fleet.size()];
         max = new int[fleet.size()];
-        if (!rule.division().usesWeights() || rule.weights().isEmpty()) {
+        if (!rule.hasWeights()) {
             Arrays.fill(weights, 1);
             listed.set(0, fleet.size());
-        } else {
-            for (ReplicaRule.Weight weight : rule.weights().reversed()) {
-                BitSet matching = fleet.allowed(weight.clusters());
-                matching.stream().forEach(c -> weights[c] = weight.weight());
-                listed.or(matching);
-            }
         }
-        for (ReplicaRule.Limit limit : rule.limits().reversed()) {
-            BitSet matching = fleet.allowed(limit.clusters());
+        for (ReplicaRule.PerCluster entry : rule.perCluster().reversed()) {
+            BitSet matching = fleet.allowed(entry.clusters());
             matching.stream()
                     .forEach(c -> {
-                        min[c] = limit.min();
-                        max[c] = limit.max();
+                        weights[c] = rule.hasWeights() ? entry.weight() : 1;
+                        min[c] = entry.min();
+                        max[c] = entry.max();
                     });
             listed.or(matching);
         }
@@ -55,7 +50,7 @@ final class ClusterPreferences {
         return max[cluster] == 0 ? Integer.MAX_VALUE : max[cluster];
     }
 
-    /** Returns false if the policy has weights, and neither they nor a limit match the cluster. */
+    /** Returns false if the policy has weights, and no entry matches the cluster. */
     boolean isListed(int cluster) {
         return listed.get(cluster);
     }

@@ -158,8 +158,7 @@ final class OrdinalAssignment {
         return Stream.of(
                         policy.clusterGroups(),
                         policy.spread(),
-                        rule.weights(),
-                        rule.limits(),
+                        rule.perCluster(),
                         request.failedMembers())
                 .allMatch(Collection::isEmpty);
     }

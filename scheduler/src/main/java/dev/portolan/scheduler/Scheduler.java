@@ -143,7 +143,7 @@ public final class Scheduler implements PlacementDecider {
         return !members.isEmpty()
                 && !attempt.allocation().isEmpty()
                 && policy.clusterGroups().isEmpty()
-                && policy.replicas().weights().isEmpty()
+                && !policy.replicas().hasWeights()
                 && Arrays.stream(attempt.allocation().chosen())
                         .allMatch(c -> members.contains(context.member(c).name()));
     }

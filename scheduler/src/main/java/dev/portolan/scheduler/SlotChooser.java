@@ -53,7 +53,7 @@ record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division, boolean m
         boolean usesAllAllowed =
                 replicaRule.division().fixesShares()
                         || rule.maxSkew() > 0
-                        || !replicaRule.limits().isEmpty();
+                        || replicaRule.hasBounds();
         return Arrays.stream(chosen).mapToLong(i -> slots.get(i).cap()).sum() >= replicas
                 && chosen.length
                         >= (usesAllAllowed ? rule.allowedGroups(slots.size()) : rule.minGroups());
@@ -70,7 +70,7 @@ record SlotChooser(ReplicaRule replicaRule, DivisionStrategy division, boolean m
         Arrays.setAll(caps, i -> slots.get(i).cap());
         int maxGroups = rule.allowedGroups(caps.length);
         if (replicaRule.division() == ReplicaRule.Division.Pack
-                && replicaRule.limits().isEmpty()
+                && !replicaRule.hasBounds()
                 && rule.minGroups() > 1
                 && rule.maxSkew() == 0) {
             int[] packed = pack(rule.minGroups(), replicas, slots, caps);

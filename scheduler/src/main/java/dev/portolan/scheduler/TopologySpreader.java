@@ -197,7 +197,7 @@ final class TopologySpreader {
         List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
         int[] shares = divideOverSlots(rule, replicas, slots);
         int[] minReplicas =
-                replicaRule.limits().isEmpty()
+                !replicaRule.hasBounds()
                         ? new int[chosen.length]
                         : Arrays.stream(chosen)
                                 .map(i -> topology.maxTotal(level + 1, groups.get(i), floors))
@@ -318,7 +318,7 @@ final class TopologySpreader {
     /** Unless the policy prescribes the shares, new replicas are taken before running ones. */
     private void raiseToMinimums(
             int[] shares, List<DivisionSlot> slots, int[] minimums, int replicas) {
-        if (!replicaRule.limits().isEmpty()) {
+        if (replicaRule.hasBounds()) {
             int[] kept = new int[shares.length];
             Arrays.setAll(
                     kept, i -> Math.max(minimums[i], Math.min(shares[i], slots.get(i).current())));

@@ -51,7 +51,7 @@ final class PolicyInvariants {
         PlacementPolicy.Spec policy = decision.policy();
         Map<MemberCluster, Integer> floors = new HashMap<>();
         for (MemberCluster member : decision.members()) {
-            policy.replicas().limits().stream()
+            policy.replicas().perCluster().stream()
                     .filter(limit -> limit.clusters().allows(member))
                     .findFirst()
                     .ifPresent(limit -> {
@@ -136,9 +136,7 @@ final class PolicyInvariants {
         if (rule.maxGroups() > 0) {
             assertThat(used).as("groups").isLessThanOrEqualTo(rule.maxGroups());
         }
-        if (policy.spread().size() > 1
-                || !policy.replicas().limits().isEmpty()
-                || !policy.replicas().weights().isEmpty()) {
+        if (policy.spread().size() > 1 || !policy.replicas().perCluster().isEmpty()) {
             return;
         }
         long usable =

@@ -31,8 +31,7 @@ record ScenarioDecision(RandomPlacementScenario scenario, Plan plan) {
         return policy().clusterGroups().isEmpty()
                 && policy().spread().stream().allMatch(rule -> rule.maxGroups() == 0)
                 && policy().maxClusters() == 0
-                && policy().replicas().limits().isEmpty()
-                && policy().replicas().weights().isEmpty();
+                && policy().replicas().perCluster().isEmpty();
     }
 
     int previousReplicas(MemberCluster member) {

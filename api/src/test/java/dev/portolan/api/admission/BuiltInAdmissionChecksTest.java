@@ -151,7 +151,7 @@ class BuiltInAdmissionChecksTest {
                                 """
                                 ,"clusterAffinity":{"exclude":["ice"]},
                                  "replicas":{"mode":"Divide","division":"Weighted",
-                                             "weights":[{"clusters":{"clusterNames":["sea"]},"weight":1}]},
+                                             "perCluster":[{"clusters":{"clusterNames":["sea"]},"weight":1}]},
                                  "latency":{"clients":[{"cluster":"sun","share":1}]}
                                 """));
         assertThat(review.warnings())

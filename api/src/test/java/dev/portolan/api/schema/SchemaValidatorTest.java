@@ -129,7 +129,8 @@ class SchemaValidatorTest {
             value = {
                 "replicas: {mode: Split}         | spec.replicas.mode        |"
                         + " FieldValueNotSupported",
-                "replicas: {limits: [{min: -1}]} | spec.replicas.limits[0].min | FieldValueInvalid",
+                "replicas: {perCluster: [{min: -1}]} | spec.replicas.perCluster[0].min |"
+                        + " FieldValueInvalid",
                 "clusterAffinity: {exclude: [A]} | spec.clusterAffinity.exclude[0] |"
                         + " FieldValueInvalid",
                 "latency: {clients: [{region: x}]} | spec.latency.clients[0].share |"
@@ -187,7 +188,7 @@ class SchemaValidatorTest {
                 metadata: {name: web}
                 spec:
                   resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
-                  replicas: { limits: [{max: N}]}
+                  replicas: { perCluster: [{max: N}]}
                   spread: [{topologyKey: zone, maxGroups: N, maxSkew: N}]
                 """;
         assertThat(validate(policy.replace("N", "1")).isClean()).isTrue();

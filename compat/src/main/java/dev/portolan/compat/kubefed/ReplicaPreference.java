@@ -41,10 +41,6 @@ record ReplicaPreference(
         boolean getsNothing() {
             return maxReplicas.equals(Optional.of(0));
         }
-
-        boolean isLimited() {
-            return minReplicas > 0 || maxReplicas.isPresent();
-        }
     }
 
     ReplicaPreference {
@@ -130,7 +126,6 @@ record ReplicaPreference(
                         .put("mode", "Divide")
                         .put("division", "KubeFed")
                         .put("rescheduling", rebalance ? "Always" : "IfRequired");
-        Share others = shareOf(OTHERS);
         for (String name :
                 Stream.concat(memberNames(new ArrayList<>()).stream(), Stream.of(OTHERS))
                         .toList()) {
@@ -138,24 +133,16 @@ record ReplicaPreference(
             if (share.getsNothing()) {
                 continue;
             }
-            addEntry(rule, "weights", name).put("weight", share.weight());
-            if (share.isLimited() || (others.isLimited() && !others.getsNothing())) {
-                ObjectNode limit =
-                        addEntry(rule, "limits", name)
-                                .put(
-                                        "min",
-                                        Math.min(
-                                                share.minReplicas(),
-                                                share.maxReplicas().orElse(Integer.MAX_VALUE)));
-                share.maxReplicas().ifPresent(max -> limit.put("max", max));
-            }
+            ObjectNode entry = rule.withArrayProperty("perCluster").addObject();
+            entry.set(
+                    "clusters",
+                    name.equals(OTHERS) ? entry.objectNode() : NativeManifests.only(name));
+            entry.put("weight", share.weight());
+            entry.put(
+                    "min",
+                    Math.min(share.minReplicas(), share.maxReplicas().orElse(Integer.MAX_VALUE)));
+            share.maxReplicas().ifPresent(max -> entry.put("max", max));
         }
         return rule;
-    }
-
-    private static ObjectNode addEntry(ObjectNode rule, String list, String name) {
-        ObjectNode entry = rule.withArrayProperty(list).addObject();
-        return entry.set(
-                "clusters", name.equals(OTHERS) ? entry.objectNode() : NativeManifests.only(name));
     }
 }

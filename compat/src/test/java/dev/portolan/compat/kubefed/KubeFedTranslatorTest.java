@@ -222,8 +222,8 @@ class KubeFedTranslatorTest {
                         yaml(
                                 """
                                 {mode: Divide, division: KubeFed, rescheduling: IfRequired,
-                                 weights: [{clusters: {clusterNames: [a]}, weight: 2}, {clusters: {clusterNames: [b]}, weight: 0}, {clusters: {}, weight: 1}],
-                                 limits: [{clusters: {clusterNames: [a]}, min: 0}, {clusters: {clusterNames: [b]}, min: 4, max: 4}, {clusters: {}, min: 0, max: 40}]}
+                                 perCluster: [{clusters: {clusterNames: [a]}, weight: 2, min: 0}, {clusters: {clusterNames: [b]}, weight: 0, min: 4, max: 4},
+                                              {clusters: {}, weight: 1, min: 0, max: 40}]}
                                 """));
     }
 

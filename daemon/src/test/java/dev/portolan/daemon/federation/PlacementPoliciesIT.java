@@ -80,11 +80,23 @@ class PlacementPoliciesIT {
                         replicas:
                             mode: Divide
                             division: Weighted
-                            weights:
+                            perCluster:
                               - {clusters: {clusterNames: [aws-frankfurt]}, weight: 2}
                               - {clusters: {clusterNames: [gcp-london]}, weight: 1}\
                         """,
                         "aws-frankfurt=4 gcp-london=2"),
+                policyCase(
+                        "weights-with-a-maximum",
+                        8,
+                        """
+                        replicas:
+                            mode: Divide
+                            division: Weighted
+                            perCluster:
+                              - {clusters: {clusterNames: [aws-frankfurt]}, weight: 9, max: 2}
+                              - {clusters: {exclude: [aws-oregon]}}\
+                        """,
+                        "aws-frankfurt=2 azure-virginia=3 gcp-london=3"),
                 policyCase(
                         "evenly",
                         4,
@@ -111,7 +123,7 @@ class PlacementPoliciesIT {
                         6,
                         """
                         clusterAffinity: {exclude: [aws-oregon]}
-                          replicas: {mode: Divide, division: Pack, limits: [{max: 2}]}\
+                          replicas: {mode: Divide, division: Pack, perCluster: [{max: 2}]}\
                         """,
                         "aws-frankfurt=2 azure-virginia=2 gcp-london=2"),
                 policyCase(
@@ -139,7 +151,7 @@ class PlacementPoliciesIT {
                         clusterGroups:
                             - {name: own, clusterAffinity: {clusterNames: [aws-frankfurt]}}
                             - {name: cloud, clusterAffinity: {clusterNames: [azure-virginia]}}
-                          replicas: {mode: Divide, division: Pack, limits: [{max: 3}]}\
+                          replicas: {mode: Divide, division: Pack, perCluster: [{max: 3}]}\
                         """,
                         "aws-frankfurt=3 azure-virginia=2"),
                 policyCase(

@@ -151,8 +151,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                     Stream.of(
                                     Stream.of(clusterAffinity),
                                     clusterGroups.stream().map(ClusterGroup::clusterAffinity),
-                                    replicas.weights().stream().map(ReplicaRule.Weight::clusters),
-                                    replicas.limits().stream().map(ReplicaRule.Limit::clusters))
+                                    replicas.perCluster().stream()
+                                            .map(ReplicaRule.PerCluster::clusters))
                             .flatMap(affinities -> affinities)
                             .flatMap(ClusterAffinity::namedClusters);
             return Stream.concat(

@@ -57,8 +57,7 @@ public final class PolicyLimits {
     public static long expressionCost(PlacementPolicy.Spec spec) {
         return cost(Stream.of(spec.clusterAffinity()))
                 + cost(spec.clusterGroups().stream().map(ClusterGroup::clusterAffinity))
-                + cost(spec.replicas().weights().stream().map(ReplicaRule.Weight::clusters))
-                + cost(spec.replicas().limits().stream().map(ReplicaRule.Limit::clusters));
+                + cost(spec.replicas().perCluster().stream().map(ReplicaRule.PerCluster::clusters));
     }
 
     /** Returns the estimated cost of the rules' cluster selectors for one cluster. */

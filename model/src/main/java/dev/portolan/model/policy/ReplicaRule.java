@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import dev.portolan.model.schema.Defaulted;
 import dev.portolan.model.schema.OpenApi;
-import dev.portolan.model.schema.Required;
 
 import java.util.List;
 
@@ -16,9 +15,8 @@ import java.util.List;
  *     (Capacity), into as few clusters as possible (Pack), equally (Even), or with the arithmetic
  *     of a ReplicaSchedulingPreference, which gives the minimums first and divides the rest by
  *     weight (KubeFed)
- * @param weights the weights for Weighted and KubeFed. The first matching entry applies. A cluster
- *     without one gets no replicas
- * @param limits the replica bounds per cluster for Divide. The first matching entry applies
+ * @param perCluster the weights and bounds of individual clusters, for Divide. The first matching
+ *     entry applies. With Weighted and KubeFed, a cluster that no entry matches gets no replicas
  * @param allOrNothing whether a workload that is not running yet stays unplaced unless all its
  *     replicas fit
  * @param rescheduling the conditions under which running replicas move: whenever another cluster or
@@ -29,15 +27,14 @@ import java.util.List;
 public record ReplicaRule(
         @Defaulted Mode mode,
         @Defaulted Division division,
-        List<Weight> weights,
-        List<Limit> limits,
+        List<PerCluster> perCluster,
         @Defaulted boolean allOrNothing,
         @Defaulted Rescheduling rescheduling) {
     public static final ReplicaRule DUPLICATE = new ReplicaRule(Mode.Duplicate, Division.Capacity);
 
     /** Creates a rule without weights and bounds that allows partial placement. */
     public ReplicaRule(Mode mode, Division division) {
-        this(mode, division, List.of(), List.of(), false, Rescheduling.Always);
+        this(mode, division, List.of(), false, Rescheduling.Always);
     }
 
     /** The conditions under which running replicas move. */
@@ -81,34 +78,25 @@ public record ReplicaRule(
     }
 
     /**
-     * The static weight of each matching cluster.
+     * The weight and the replica bounds of each matching cluster.
      *
-     * @param clusters the clusters that have this weight
-     * @param weight the weight of each matching cluster
+     * @param clusters the clusters to which this entry applies. Defaults to all
+     * @param weight the static weight, for Weighted and KubeFed
+     * @param min the minimum number of replicas. The best clusters get theirs first
+     * @param max the maximum number of replicas. Leave it out for no limit. Java: 0 if absent
      */
-    public record Weight(ClusterAffinity clusters, @Required @OpenApi(minimum = 0) int weight) {
-        public Weight {
+    public record PerCluster(
+            ClusterAffinity clusters,
+            @Defaulted @OpenApi(minimum = 0) Integer weight,
+            @Defaulted @OpenApi(minimum = 0) int min,
+            @OpenApi(minimum = 1) @JsonInclude(JsonInclude.Include.NON_DEFAULT) int max) {
+        public PerCluster {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
+            weight = weight == null ? 1 : weight;
             if (weight < 0) {
                 throw new IllegalArgumentException(
                         "a weight must not be negative, but is " + weight);
             }
-        }
-    }
-
-    /**
-     * The replica bounds of each matching cluster.
-     *
-     * @param clusters the clusters to which these bounds apply. Defaults to all
-     * @param min the minimum number of replicas. The best clusters get theirs first
-     * @param max the maximum number of replicas. Leave it out for no limit. Java: 0 if absent
-     */
-    public record Limit(
-            ClusterAffinity clusters,
-            @Defaulted @OpenApi(minimum = 0) int min,
-            @OpenApi(minimum = 1) @JsonInclude(JsonInclude.Include.NON_DEFAULT) int max) {
-        public Limit {
-            clusters = clusters == null ? ClusterAffinity.ANY : clusters;
             if (min < 0 || max < 0 || (max > 0 && min > max)) {
                 throw new IllegalArgumentException(
                         "invalid replica limits min "
@@ -118,14 +106,27 @@ public record ReplicaRule(
                                 + ": neither may be negative, and min must not exceed max");
             }
         }
+
+        public PerCluster withoutBounds() {
+            return new PerCluster(clusters, weight, 0, 0);
+        }
     }
 
     public ReplicaRule {
         mode = mode == null ? Mode.Duplicate : mode;
         division = division == null ? Division.Capacity : division;
-        weights = List.copyOf(weights);
-        limits = List.copyOf(limits);
+        perCluster = List.copyOf(perCluster);
         rescheduling = rescheduling == null ? Rescheduling.Always : rescheduling;
+    }
+
+    /** Returns true if only the clusters that {@link #perCluster} matches get replicas. */
+    public boolean hasWeights() {
+        return division.usesWeights() && !perCluster.isEmpty();
+    }
+
+    /** Returns true if any cluster has a minimum or a maximum. */
+    public boolean hasBounds() {
+        return perCluster.stream().anyMatch(entry -> entry.min() > 0 || entry.max() > 0);
     }
 
     /** Returns true if replicas stay on an eligible cluster even if another would be better. */

@@ -59,8 +59,13 @@ public record PodLimits(
         Placement.Spec placement = placed.spec();
         boolean isCapped =
                 !placed.status().quotaLimits().isEmpty()
-                        || policy.filter(found -> found.content().has("spec", "replicas", "limits"))
-                                .isPresent();
+                        || policy.stream()
+                                .flatMap(found ->
+                                        found
+                                                .content()
+                                                .items("spec", "replicas", "perCluster")
+                                                .stream())
+                                .anyMatch(entry -> entry.has("max"));
         return new PodLimits(
                 policy.filter(found ->
                                 found.content()

@@ -11,7 +11,9 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
@@ -147,6 +149,27 @@ class WorkloadMoveRuleTest {
                                 new MemberReplicaCounts(3, 0, isCertain),
                                 new MemberReplicaCounts(1, 0)))
                 .isEqualTo(kept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"weight, 4", "min, 4", "max, 0"})
+    void replicasBeyondAMaximumDoNotWaitForRoom(String field, int pending) {
+        Placement placement =
+                Placement.read(
+                        json(
+                                "{'spec': {'workload': {}, 'replicas': 6, 'clusters': [{'cluster':"
+                                        + " 'fra', 'replicas': 2}]}}"));
+        var policy =
+                new StoredObject(
+                        PlacementPolicy.key(Namespace.NONE, "p"),
+                        Revision.ZERO,
+                        Revision.ZERO,
+                        json(
+                                "{'spec': {'replicas': {'perCluster': [{'%s': 2}]}}}"
+                                        .formatted(field)));
+
+        assertThat(PodLimits.of(placement, Optional.of(policy), /* hasQuota= */ false).pending())
+                .isEqualTo(pending);
     }
 
     @Test

@@ -118,12 +118,11 @@ public final class ClusterRanking {
 
     private static boolean isUnweighted(ReplicaRule rule, MemberCluster member) {
         return rule.mode() == ReplicaRule.Mode.Divide
-                && rule.division().usesWeights()
-                && !rule.weights().isEmpty()
-                && rule.weights().stream()
-                        .filter(weight -> weight.clusters().allows(member))
+                && rule.hasWeights()
+                && rule.perCluster().stream()
+                        .filter(entry -> entry.clusters().allows(member))
                         .findFirst()
-                        .map(weight -> weight.weight() == 0)
+                        .map(entry -> entry.weight() == 0)
                         .orElse(true);
     }
 

@@ -43,7 +43,7 @@ final class FailedMembersTest {
                     'replicas': {'mode': 'Divide', 'division': 'Even'} | 4 | fra lon | {fra=2, lon=2}
                     'replicas': {'mode': 'Divide', 'division': 'Pack', 'rescheduling': 'IfRequired'} | 4 | fra | {lon=4}
                     'replicas': {'mode': 'Divide', 'division': 'KubeFed', 'rescheduling': 'IfRequired'} | 4 | fra | {lon=4}
-                    'replicas': {'mode': 'Divide', 'division': 'Weighted', 'weights': [{'clusters': {'clusterNames': ['fra']}, 'weight': 1}]} | 4 | fra | {fra=4}
+                    'replicas': {'mode': 'Divide', 'division': 'Weighted', 'perCluster': [{'clusters': {'clusterNames': ['fra']}, 'weight': 1}]} | 4 | fra | {fra=4}
                     'replicas': {'mode': 'Duplicate'} | 4 | fra | {fra=4, lon=4}
                     'replicas': {'mode': 'Duplicate'}, 'spread': [{'topologyKey': 'cluster', 'maxGroups': 1}] | 4 | fra | {lon=4}
                     'replicas': {'mode': 'Duplicate'}, 'spread': [{'topologyKey': 'cluster', 'maxGroups': 1}] | 4 | fra lon | {fra=4}

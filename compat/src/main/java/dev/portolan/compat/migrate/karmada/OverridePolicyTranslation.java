@@ -161,7 +161,7 @@ final class OverridePolicyTranslation {
                 .filter(operation -> operation.get("path").text().equals(REPLICAS))
                 .forEach(operation ->
                         operation.lost(
-                                "an override cannot change divided replicas; use replicas.weights"
-                                        + " or replicas.limits"));
+                                "an override cannot change divided replicas; use"
+                                        + " replicas.perCluster"));
     }
 }

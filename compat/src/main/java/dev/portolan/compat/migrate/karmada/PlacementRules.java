@@ -171,7 +171,7 @@ final class PlacementRules {
                         Comparator.comparingInt((SourceField entry) -> entry.get("weight").number())
                                 .reversed())
                 .forEach(entry ->
-                        replicas.withArrayProperty("weights")
+                        replicas.withArrayProperty("perCluster")
                                 .addObject()
                                 .<ObjectNode>set(
                                         "clusters",

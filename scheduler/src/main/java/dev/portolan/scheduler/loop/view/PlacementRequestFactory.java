@@ -145,8 +145,9 @@ record PlacementRequestFactory(
                                             rule.division().usesWeights()
                                                     ? ReplicaRule.Division.Weighted
                                                     : rule.division(),
-                                            rule.weights(),
-                                            List.of(),
+                                            rule.perCluster().stream()
+                                                    .map(ReplicaRule.PerCluster::withoutBounds)
+                                                    .toList(),
                                             rule.allOrNothing(),
                                             ReplicaRule.Rescheduling.IfRequired)));
         }

@@ -1166,25 +1166,18 @@ dev.portolan.ReplicaRule:
   properties:
     mode: {"type":"string","enum":["Duplicate","Divide"],"default":"Duplicate","description":"Duplicate runs all replicas in each cluster. Divide splits them among the clusters."}
     division: {"type":"string","enum":["Weighted","Capacity","Pack","Even","KubeFed"],"default":"Capacity","description":"The strategy for Divide: by static weights (Weighted), by free capacity (Capacity), into as few clusters as possible (Pack), equally (Even), or with the arithmetic of a ReplicaSchedulingPreference, which gives the minimums first and divides the rest by weight (KubeFed)."}
-    weights: {"type":"array","items":{"$ref":"dev.portolan.ReplicaRuleWeight"},"description":"The weights for Weighted and KubeFed. The first matching entry applies. A cluster without one gets no replicas."}
-    limits: {"type":"array","items":{"$ref":"dev.portolan.ReplicaRuleLimit"},"description":"The replica bounds per cluster for Divide. The first matching entry applies."}
+    perCluster: {"type":"array","items":{"$ref":"dev.portolan.ReplicaRulePerCluster"},"description":"The weights and bounds of individual clusters, for Divide. The first matching entry applies. With Weighted and KubeFed, a cluster that no entry matches gets no replicas."}
     allOrNothing: {"type":"boolean","default":false,"description":"Whether a workload that is not running yet stays unplaced unless all its replicas fit."}
     rescheduling: {"type":"string","enum":["Always","IfRequired","OnEdit"],"default":"Always","description":"The conditions under which running replicas move: whenever another cluster or division is better (Always), only if they may not stay (IfRequired), or on an edit or a rebalance, but not because a cluster joins or changes (OnEdit). A drain and a failover apply regardless."}
   description: "The part of a placement policy that distributes replicas among the chosen clusters."
-dev.portolan.ReplicaRuleLimit:
+dev.portolan.ReplicaRulePerCluster:
   type: "object"
   properties:
-    clusters: {"$ref":"dev.portolan.ClusterAffinity","description":"The clusters to which these bounds apply. Defaults to all."}
+    clusters: {"$ref":"dev.portolan.ClusterAffinity","description":"The clusters to which this entry applies. Defaults to all."}
+    weight: {"type":"integer","format":"int32","minimum":0,"default":1,"description":"The static weight, for Weighted and KubeFed."}
     min: {"type":"integer","format":"int32","minimum":0,"default":0,"description":"The minimum number of replicas. The best clusters get theirs first."}
     max: {"type":"integer","format":"int32","minimum":1,"description":"The maximum number of replicas. Leave it out for no limit."}
-  description: "The replica bounds of each matching cluster."
-dev.portolan.ReplicaRuleWeight:
-  type: "object"
-  properties:
-    clusters: {"$ref":"dev.portolan.ClusterAffinity","description":"The clusters that have this weight."}
-    weight: {"type":"integer","format":"int32","minimum":0,"description":"The weight of each matching cluster."}
-  required: ["weight"]
-  description: "The static weight of each matching cluster."
+  description: "The weight and the replica bounds of each matching cluster."
 dev.portolan.ReplicaStatus:
   type: "object"
   required: ["member"]
@@ -1214,7 +1207,7 @@ dev.portolan.ReplicationPolicySpec:
     rpo: {"$ref":"dev.portolan.Duration","default":"5m","description":"The recovery point objective: the maximum age of the latest copy, such as 5m."}
     enforceRpo: {"type":"boolean","description":"Whether writers are paused before the latest copy is older than the RPO, which must be at least 3s. A failover then loses no more than the RPO, but the application stops while it has no replica."}
     replicas: {"type":"integer","format":"int32","minimum":0,"default":1,"description":"The number of copies in other members. 0 needs backup, and suits a federation of one member."}
-    topologyKey: {"type":"string","enum":["cluster","region","provider"],"default":"region","description":"The failure domain that the primary and the copies must not share."}
+    topologyKey: {"type":"string","enum":["cluster","region","provider"],"default":"region","description":"The failure domain that the primary and the copies must not share. Members that name no region, or no provider, count as sharing one."}
     fencing: {"$ref":"dev.portolan.ReplicationPolicyFencing","description":"The settings that stop a former primary from writing."}
     autoFailover: {"$ref":"dev.portolan.ReplicationPolicyAutoFailover","description":"The settings for automatic failover."}
     storageClassMap: {"type":"object","additionalProperties":{"type":"string"},"description":"The replacement for each storage class, in the members that lack it. The empty name stands for the default class."}
