@@ -87,7 +87,6 @@ class ArchitectureTest {
                                     "discovery",
                                     "members",
                                     "propagation",
-                                    "replication",
                                     "compat")),
                     Map.entry("control", Set.of("model")),
                     Map.entry("members", Set.of("model", "controller", "discovery")),

@@ -12,7 +12,7 @@ final class SpreadRuleTest {
         assertThatThrownBy(() -> aPolicy("p").withSpread("region", 3, 2, 0))
                 .hasMessage("spread by region: minGroups 3 and maxGroups 2 contradict each other");
 
-        assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
+        assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2).build())
                 .hasMessageStartingWith("invalid replica limits min 3 and max 2");
     }
 }
