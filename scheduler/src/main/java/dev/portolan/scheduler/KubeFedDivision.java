@@ -7,6 +7,7 @@ import dev.portolan.scheduler.divide.DivisionSlot;
 import dev.portolan.scheduler.divide.KubeFedPlanner;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.fleet.ClusterPreferences;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.Arrays;

@@ -8,6 +8,7 @@ import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
 import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.fleet.ClusterPreferences;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.fleet.ClusterPreferences;
 import dev.portolan.scheduler.fleet.FleetIndex;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 

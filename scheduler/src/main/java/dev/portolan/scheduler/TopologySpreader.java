@@ -8,6 +8,7 @@ import dev.portolan.scheduler.divide.MinimumSpread;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.divide.ShareBounds;
 import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.fleet.ClusterPreferences;
 
 import java.util.ArrayList;
 import java.util.Arrays;

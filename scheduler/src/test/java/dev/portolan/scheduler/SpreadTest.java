@@ -158,6 +158,20 @@ final class SpreadTest {
     }
 
     @Test
+    void saysWhereAMaximumHoldsReplicasBackOrIsExceeded() {
+        FleetFixture fleet = aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"));
+        PolicyFixture policy = aPolicy("p").dividing(Division.Even).withReplicaLimits(0, 2);
+
+        assertThat(decide(fleet, web(2), policy).reason()).doesNotContain("max");
+        assertThat(decide(fleet, web(6), policy).reason())
+                .endsWith("2 replicas are unplaced; the policy's max allows no more on a and b");
+        assertThat(decide(fleet, web(6).placedOn("a", 6), policy).reason())
+                .endsWith(
+                        "4 on a and 2 on b; running replicas exceed the policy's max on a, because"
+                                + " they fit nowhere else");
+    }
+
+    @Test
     void respectsPerClusterMinimumsAndMaximums() {
         FleetFixture fleet =
                 aFleet(

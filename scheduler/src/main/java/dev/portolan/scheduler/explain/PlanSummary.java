@@ -9,9 +9,10 @@ import dev.portolan.model.resource.MessageText;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.OverrideFilter;
+import dev.portolan.scheduler.fleet.ClusterPreferences;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.IntPredicate;
 
 /** Describes a scheduling decision as a whole, in one sentence. Immutable. */
 public final class PlanSummary {
@@ -65,6 +67,7 @@ public final class PlanSummary {
                         MessageText.count(allocation.unplaced(), "replica is", "replicas are")
                                 + " unplaced");
             }
+            explainMaximums().ifPresent(text::add);
         }
         if (!allocation.ordinalsNote().isEmpty()) {
             text.add(allocation.ordinalsNote());
@@ -79,6 +82,32 @@ public final class PlanSummary {
                                 + filter.summarizeRejections(context)));
         firstOverrideFailure().ifPresent(text::add);
         return text.toString();
+    }
+
+    /** Names the clusters that exceed their maximum, or that it keeps from taking replicas. */
+    private Optional<String> explainMaximums() {
+        ReplicaRule rule = context.request().policy().spec().replicas();
+        if (rule.mode() != ReplicaRule.Mode.Divide || !rule.hasBounds()) {
+            return Optional.empty();
+        }
+        var bounds = new ClusterPreferences(context.fleet(), rule);
+        List<ClusterName> above = chosenWhere(c -> allocation.share(c) > bounds.max(c));
+        if (!above.isEmpty()) {
+            return Optional.of(
+                    "running replicas exceed the policy's max on "
+                            + MessageText.list(above)
+                            + ", because they fit nowhere else");
+        }
+        return Optional.of(chosenWhere(c -> allocation.share(c) == bounds.max(c)))
+                .filter(full -> !full.isEmpty())
+                .map(full -> "the policy's max allows no more on " + MessageText.list(full));
+    }
+
+    private List<ClusterName> chosenWhere(IntPredicate condition) {
+        return Arrays.stream(allocation.chosen())
+                .filter(condition)
+                .mapToObj(c -> context.member(c).name())
+                .toList();
     }
 
     String explainAllOrNothing() {
@@ -156,13 +185,7 @@ public final class PlanSummary {
 
     /** Returns {@link dev.portolan.model.placement.Plan#awaitingNodes}. */
     List<ClusterName> awaitingNodes() {
-        List<ClusterName> clusters = new ArrayList<>();
-        for (int c : allocation.chosen()) {
-            if (replicasOnNewNodes(c) > 0) {
-                clusters.add(context.member(c).name());
-            }
-        }
-        return clusters;
+        return chosenWhere(c -> replicasOnNewNodes(c) > 0);
     }
 
     /**

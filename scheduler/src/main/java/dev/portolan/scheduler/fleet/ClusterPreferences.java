@@ -1,7 +1,6 @@
-package dev.portolan.scheduler;
+package dev.portolan.scheduler.fleet;
 
 import dev.portolan.model.policy.ReplicaRule;
-import dev.portolan.scheduler.fleet.FleetIndex;
 
 import java.util.Arrays;
 import java.util.BitSet;
@@ -10,13 +9,13 @@ import java.util.BitSet;
  * Each cluster's weight and replica limits, from the first matching entry of a policy. Clusters are
  * fleet indexes. Immutable.
  */
-final class ClusterPreferences {
+public final class ClusterPreferences {
     private final int[] weights;
     private final int[] min;
     private final int[] max;
     private final BitSet listed = new BitSet();
 
-    ClusterPreferences(FleetIndex fleet, ReplicaRule rule) {
+    public ClusterPreferences(FleetIndex fleet, ReplicaRule rule) {
         weights = new int[fleet.size()];
         min = new int[fleet.size()];
         max = new int[fleet.size()];
@@ -37,21 +36,21 @@ final class ClusterPreferences {
     }
 
     /** Returns 1 for every cluster if the policy uses no weights. */
-    int weight(int cluster) {
+    public int weight(int cluster) {
         return weights[cluster];
     }
 
-    int min(int cluster) {
+    public int min(int cluster) {
         return min[cluster];
     }
 
     /** Returns {@link Integer#MAX_VALUE} if there is no limit. */
-    int max(int cluster) {
+    public int max(int cluster) {
         return max[cluster] == 0 ? Integer.MAX_VALUE : max[cluster];
     }
 
     /** Returns false if the policy has weights, and no entry matches the cluster. */
-    boolean isListed(int cluster) {
+    public boolean isListed(int cluster) {
         return listed.get(cluster);
     }
 }
