@@ -107,6 +107,15 @@ final class SteadyStateDecider {
         if (usable.size() >= state.context().policy().replicas()) {
             return replicatedDecision(state, usable);
         }
+        Optional<ClusterName> lost =
+                replicas.stream()
+                        .filter(replica -> !usable.contains(replica))
+                        .filter(replica -> !state.view().members().get(replica).isReady())
+                        .findFirst();
+        if (lost.isPresent()) {
+            return state.writable(
+                    ProtectionPhase.Degraded, lost.get() + " is not ready, and has no usable copy");
+        }
         String shortfall = specs.selection().shortfall();
         return state.writable(
                 ProtectionPhase.Protecting,

@@ -59,6 +59,14 @@ class VolumeRecoveryIT {
             fra.pause();
             try (WriterPod lon = new WriterPod(federation, "lon")) {
                 await().atMost(TIMEOUT).until(() -> lon.content().length > replicated.length + 100);
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(federation.status())
+                                        .extracting(
+                                                status -> status.phase() + ": " + status.reason())
+                                        .isEqualTo(
+                                                "Degraded: fra is not ready, and has no usable"
+                                                    + " copy"));
                 federation.heal("fra");
                 await().atMost(TIMEOUT)
                         .until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
