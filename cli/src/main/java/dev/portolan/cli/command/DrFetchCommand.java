@@ -100,7 +100,9 @@ final class DrFetchCommand implements Callable<Integer> {
             }
         }
         if (files.isEmpty()) {
-            throw new ClientException("that member keeps no such writes; see `portolan dr status`");
+            throw new ClientException(
+                    "that member reports no such writes; `portolan dr status` lists those that a"
+                            + " former primary has kept");
         }
         output.print(Map.of("files", files), "");
         return 0;

@@ -20,7 +20,8 @@ public record RetainedReport(List<RetainedCopy> copies) {
 
     public String text() {
         if (copies.isEmpty()) {
-            return "no snapshots of former applications are retained";
+            return "no member reports snapshots of former applications; after a deletion, that can"
+                    + " take a minute";
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(
@@ -28,6 +29,7 @@ public record RetainedReport(List<RetainedCopy> copies) {
                         "APPLICATION",
                         "GROUP",
                         "MEMBER",
+                        "LAST PRIMARY",
                         "SNAPSHOTS",
                         "NEWEST",
                         "MIB",
@@ -39,6 +41,12 @@ public record RetainedReport(List<RetainedCopy> copies) {
                             copy.group().namespace() + "/" + copy.group().application(),
                             copy.group().group(),
                             status.member().value(),
+                            status.grant()
+                                    .flatMap(grant ->
+                                            grant.primary()
+                                                    .map(primary ->
+                                                            primary + " in epoch " + grant.epoch()))
+                                    .orElse("-"),
                             Integer.toString(status.points().size()),
                             status.points().stream()
                                     .findFirst()

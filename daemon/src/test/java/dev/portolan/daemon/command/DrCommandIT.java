@@ -251,7 +251,7 @@ class DrCommandIT {
             assertThat(dr(federation, 0, "purge", "db", "--yes").out())
                     .containsSubsequence("deleted for good", "shop/db", "purged");
             assertThat(dr(federation, 0, "retained").out())
-                    .contains("shop/cart")
+                    .containsPattern("shop/cart .* " + away + " in epoch \\d")
                     .doesNotContain("shop/db");
 
             assertThat(leave(federation, 1, "unjoin", home))
