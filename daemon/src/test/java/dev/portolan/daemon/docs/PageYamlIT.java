@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -42,6 +44,8 @@ import java.util.stream.Stream;
 @Tag("slow")
 class PageYamlIT {
     private static final int NETWORK_OCTET = 187;
+    private static final Path RECORDED =
+            Path.of("src/test/resources/dev/portolan/daemon/docs/recorded-objects.jsonl");
     private static final Pattern MANIFEST = Pattern.compile("(?m)^kind: ");
 
     /**
@@ -132,6 +136,25 @@ class PageYamlIT {
         assertThat(MANIFESTS)
                 .hasSizeGreaterThan(20)
                 .allSatisfy(manifest -> assertThat(refusal(manifest)).isEmpty());
+    }
+
+    /**
+     * Finds a check that has become stricter, which no schema shows. With {@code
+     * -Dportolan.record=true}, adds the pages' objects of Portolan's kinds, which a release does.
+     */
+    @Test
+    void theApiAcceptsTheObjectsOfEarlierReleases() throws IOException {
+        var recorded = new TreeSet<>(Files.readAllLines(RECORDED));
+
+        assertThat(recorded)
+                .isNotEmpty()
+                .allSatisfy(object -> assertThat(refusal(Document.parse(object))).isEmpty());
+        if (Boolean.getBoolean("portolan.record")) {
+            MANIFESTS.stream()
+                    .filter(manifest -> manifest.apiVersion().startsWith("portolan.dev/"))
+                    .forEach(manifest -> recorded.add(manifest.node().toString()));
+            Files.write(RECORDED, recorded);
+        }
     }
 
     @Test
