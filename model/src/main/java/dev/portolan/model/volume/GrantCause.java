@@ -72,8 +72,7 @@ public sealed interface GrantCause {
     /** Returns the explanation of a grant, for status, events and logs. */
     default String describe(ClusterName primary, Generation floor) {
         return switch (this) {
-            case First() ->
-                    primary + " is the first primary, because the workload was placed there";
+            case First() -> "protection begins in " + primary + ", where the workload was placed";
             case Failover(String detail) -> "failover: " + detail;
             case PlannedMove move ->
                     "%s: %s resumes from generation %s, the final snapshot of %s; nothing is lost"
