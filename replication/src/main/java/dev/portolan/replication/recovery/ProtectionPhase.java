@@ -9,9 +9,7 @@ public enum ProtectionPhase {
     Protecting,
     /** The primary is writable, and a failover would work now. */
     Protected,
-    /**
-     * The primary is writable and has been replicated, but a failover would fail or lose too much.
-     */
+    /** The primary is writable, but a failover would fail or lose too much. */
     Degraded,
     /** A failover would work, and the workload is scaled to zero. */
     Stopped,

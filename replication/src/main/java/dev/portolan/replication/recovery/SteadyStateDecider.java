@@ -7,6 +7,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Obstacle;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.planner.ReplicationPlanner;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -107,23 +108,33 @@ final class SteadyStateDecider {
         if (usable.size() >= state.context().policy().replicas()) {
             return replicatedDecision(state, usable);
         }
-        Optional<ClusterName> lost =
-                replicas.stream()
-                        .filter(replica -> !usable.contains(replica))
-                        .filter(replica -> !state.view().members().get(replica).isReady())
-                        .findFirst();
-        if (lost.isPresent()) {
+        return tooFewCopiesDecision(state, specs.selection());
+    }
+
+    /** Copies that are on their way are normal; those that a lost member prevents are not. */
+    private static GroupDecision tooFewCopiesDecision(
+            GroupState state, ReplicationPlanner.Selection selection) {
+        if (!selection.shortfall().isEmpty()) {
+            boolean isAnyLost =
+                    state.view().members().values().stream()
+                            .anyMatch(member -> member.lostSince().isPresent());
             return state.writable(
-                    ProtectionPhase.Degraded, lost.get() + " is not ready, and has no usable copy");
+                    isAnyLost ? ProtectionPhase.Degraded : ProtectionPhase.Protecting,
+                    selection.shortfall());
         }
-        String shortfall = specs.selection().shortfall();
-        return state.writable(
-                ProtectionPhase.Protecting,
-                shortfall.isEmpty()
-                        ? "waiting for a complete generation on "
-                                + MessageText.list(replicas)
-                                + agentMessages(state)
-                        : shortfall);
+        return selection.replicas().stream()
+                .filter(replica -> !state.view().isReady(replica))
+                .findFirst()
+                .map(lost ->
+                        state.writable(
+                                ProtectionPhase.Degraded,
+                                lost + " is not ready, so it cannot take over"))
+                .orElseGet(() ->
+                        state.writable(
+                                ProtectionPhase.Protecting,
+                                "waiting for a complete generation on "
+                                        + MessageText.list(selection.replicas())
+                                        + agentMessages(state)));
     }
 
     private static GroupDecision replicatedDecision(GroupState state, List<ClusterName> replicas) {

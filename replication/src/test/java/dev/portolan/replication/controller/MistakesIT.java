@@ -66,6 +66,18 @@ class MistakesIT {
     }
 
     @Test
+    void staysDegradedWhileNoMemberCanReplaceALostReplica() {
+        federation.isolate("lon");
+        assertThat(awaitPhase("Degraded")).isEqualTo("lon is not ready, so it cannot take over");
+
+        federation.skip(Duration.ofMinutes(6));
+
+        awaitStatus(
+                federation, status -> status.reason().startsWith("0 of 1 replica could be placed"));
+        assertThat(federation.status().phase()).isEqualTo("Degraded");
+    }
+
+    @Test
     void aDeletedClaimIsReportedAndItsSuccessorGetsTheNewestSnapshot() throws Exception {
         federation.member("fra").beginDeletion(CLAIM);
         assertThat(awaitPhase("Degraded"))

@@ -65,8 +65,8 @@ class VolumeRecoveryIT {
                                         .extracting(
                                                 status -> status.phase() + ": " + status.reason())
                                         .isEqualTo(
-                                                "Degraded: fra is not ready, and has no usable"
-                                                    + " copy"));
+                                                "Degraded: fra is not ready, so it cannot take"
+                                                        + " over"));
                 federation.heal("fra");
                 await().atMost(TIMEOUT)
                         .until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
