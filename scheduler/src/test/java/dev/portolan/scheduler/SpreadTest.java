@@ -168,7 +168,7 @@ final class SpreadTest {
         assertThat(decide(fleet, web(6).placedOn("a", 6), policy).reason())
                 .endsWith(
                         "4 on a and 2 on b; running replicas exceed the policy's max on a, because"
-                                + " they fit nowhere else");
+                                + " they cannot move");
     }
 
     @Test

@@ -84,7 +84,7 @@ public final class PlanSummary {
         return text.toString();
     }
 
-    /** Names the clusters that exceed their maximum, or that it keeps from taking replicas. */
+    /** Names the clusters that exceed their maximum, or else those that have reached it. */
     private Optional<String> explainMaximums() {
         ReplicaRule rule = context.request().policy().spec().replicas();
         if (rule.mode() != ReplicaRule.Mode.Divide || !rule.hasBounds()) {
@@ -96,7 +96,7 @@ public final class PlanSummary {
             return Optional.of(
                     "running replicas exceed the policy's max on "
                             + MessageText.list(above)
-                            + ", because they fit nowhere else");
+                            + ", because they cannot move");
         }
         return Optional.of(chosenWhere(c -> allocation.share(c) == bounds.max(c)))
                 .filter(full -> !full.isEmpty())
