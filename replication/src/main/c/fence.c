@@ -398,17 +398,22 @@ static bool reaches_api_server(void) {
     return reached;
 }
 
+// Writes the line to the log and to the termination message, where the control cluster reads it.
+static int report_isolation(const char *line) {
+    puts(line);
+    int file = open("/dev/termination-log", O_WRONLY | O_CLOEXEC);
+    return file >= 0 && write(file, line, strlen(line)) < 0;
+}
+
 static int await_isolation(int seconds) {
     long long start = boot_millis();
     for (int failures = 0; failures < FAILURES_WHEN_ISOLATED; usleep(PROBE_PAUSE_MICROS)) {
         failures = reaches_api_server() ? 0 : failures + 1;
         if (failures == 0 && boot_millis() - start >= seconds * 1000LL) {
-            printf("not isolated: the pod still reaches the API server after %d s, and starts anyway\n", seconds);
-            return 0;
+            return report_isolation("not isolated: the pod still reaches the API server, and starts anyway");
         }
     }
-    printf("isolated after %lld ms: the pod cannot reach the API server\n", boot_millis() - start);
-    return 0;
+    return report_isolation("isolated: the pod cannot reach the API server");
 }
 
 int main(int count, char **arguments) {

@@ -204,6 +204,7 @@ class OutageAlertsIT {
                         Instant.now(),
                         14,
                         Optional.of(3L),
+                        Optional.of(true),
                         "");
         var key =
                 new ResourceKey(

@@ -92,6 +92,9 @@ class VolumeFailoverIT {
         assertThat(replica.run("get", "endpointslices", "-o", "yaml"))
                 .doesNotContain(replica.field(copy, "{.status.podIP}") + "\n");
         assertThat(postgres.dr("status").success()).contains("Last drill", "was ready after");
+        assertThat(postgres.status("lastDrill.isolated"))
+                .as("the lab enforces no NetworkPolicy")
+                .isEqualTo("false");
         postgres.awaitProtected();
         assertThat(postgres.status("epoch")).isEqualTo(epoch);
         assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);

@@ -77,7 +77,8 @@ public final class DrillDecider {
         Instant deadline =
                 status.startTime().orElseThrow().plusSeconds(options(drill).timeoutSeconds());
         return now.isAfter(deadline)
-                ? Optional.of(finish(drill, Optional.empty(), status.message(), now))
+                ? Optional.of(
+                        finish(drill, Optional.empty(), Optional.empty(), status.message(), now))
                 : Optional.empty();
     }
 
@@ -203,7 +204,11 @@ public final class DrillDecider {
 
     /** Returns the status of a drill whose copy is ready or, with a failure, never will be. */
     static Status finish(
-            RecoveryOperation drill, Optional<Long> dataAgeSeconds, String failure, Instant now) {
+            RecoveryOperation drill,
+            Optional<Long> dataAgeSeconds,
+            Optional<Boolean> isolated,
+            String failure,
+            Instant now) {
         Status status = drill.status();
         var result =
                 new DrillResult(
@@ -211,6 +216,7 @@ public final class DrillDecider {
                         now,
                         secondsBetween(status.startTime().orElseThrow(), now),
                         dataAgeSeconds,
+                        isolated,
                         MessageText.abbreviate(failure));
         return conclude(drill, result, now);
     }

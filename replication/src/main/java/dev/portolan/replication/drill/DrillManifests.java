@@ -30,6 +30,8 @@ public final class DrillManifests {
     /** The copy then starts anyway, since another policy may open it on purpose. */
     private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final String ISOLATION_CONTAINER = "portolan-isolation";
+
     private final RecoveryOperation drill;
     private final String name;
     private final Document workload;
@@ -163,7 +165,7 @@ public final class DrillManifests {
      * kube-router does. The first init container holds the application back until then.
      */
     private Document copyPod(long ordinal, Map<String, String> claims) {
-        ObjectNode wait = GateContainer.of(gateImage).put("name", "portolan-isolation");
+        ObjectNode wait = GateContainer.of(gateImage).put("name", ISOLATION_CONTAINER);
         wait.putArray("command")
                 .add(GateContainer.COMMAND.getFirst())
                 .add("await-isolation")
@@ -171,6 +173,15 @@ public final class DrillManifests {
         ObjectNode spec = IsolatedPodSpec.of(workload, ordinal, claims);
         spec.withArray("/initContainers").insert(0, wait);
         return pod(name + "-" + ordinal, spec);
+    }
+
+    /** Returns the termination message of {@code fence await-isolation}, or the empty string. */
+    static String isolationReport(Document pod) {
+        return pod.items("status", "initContainerStatuses").stream()
+                .filter(container -> container.path("name").asText().equals(ISOLATION_CONTAINER))
+                .map(container -> container.at("/state/terminated/message").asText())
+                .findFirst()
+                .orElse("");
     }
 
     private Document pod(String podName, ObjectNode spec) {

@@ -119,7 +119,9 @@ public final class DrillProgress {
                         .filter(text -> !text.isEmpty())
                         .findFirst();
         if (failure.isPresent()) {
-            return Step.of(DrillDecider.finish(drill, Optional.empty(), failure.get(), now));
+            return Step.of(
+                    DrillDecider.finish(
+                            drill, Optional.empty(), Optional.empty(), failure.get(), now));
         }
         return restores.keySet().containsAll(request.spec().groups().keySet())
                 ? start(restores.values())
@@ -175,7 +177,25 @@ public final class DrillProgress {
                         .max(Comparator.naturalOrder());
         return firstProblem(pods)
                 .map(problem -> create(running("Starting", problem), List.of(), pods))
-                .orElseGet(() -> Step.of(DrillDecider.finish(drill, dataAgeSeconds, "", now)));
+                .orElseGet(() ->
+                        Step.of(
+                                DrillDecider.finish(
+                                        drill, dataAgeSeconds, wasIsolated(pods), "", now)));
+    }
+
+    /** One pod that reached the network decides. Otherwise all must have reported. */
+    private Optional<Boolean> wasIsolated(List<Document> pods) {
+        List<String> reports =
+                pods.stream()
+                        .map(pod -> find(pod, found.pods()).orElseThrow())
+                        .map(DrillManifests::isolationReport)
+                        .toList();
+        if (reports.stream().anyMatch(report -> report.startsWith("not isolated"))) {
+            return Optional.of(false);
+        }
+        return reports.stream().allMatch(report -> report.startsWith("isolated"))
+                ? Optional.of(true)
+                : Optional.empty();
     }
 
     private Step create(Status status, List<Document> claims, List<Document> pods) {

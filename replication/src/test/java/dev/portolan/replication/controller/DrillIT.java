@@ -84,6 +84,30 @@ class DrillIT {
         assertThat(bed.drillObjects()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "isolated, isolated, ; it was isolated",
+        "isolated, not isolated, with the application's Secrets",
+        "'', not isolated, with the application's Secrets",
+        "isolated, '', s old"
+    })
+    void saysWhetherThePodsWereIsolated(String first, String second, String ending) {
+        String status =
+                """
+                {'conditions': [{'type': 'Ready', 'status': 'True'}], 'initContainerStatuses': [
+                  {'name': 'portolan-isolation', 'state': {'terminated': {'message': '%s'}}}]}
+                """;
+        bed.request("d", "'type': 'Drill'");
+        bed.restored("data", 1, "");
+        bed.restored("data.1", 1, "");
+        List<Document> pods = bed.objects("Pod");
+        bed.setStatus(pods.getFirst(), status.formatted(first));
+        bed.setStatus(pods.getLast(), status.formatted(second));
+        bed.run(2);
+
+        assertThat(bed.lastDrill().orElseThrow().describe()).endsWith(ending);
+    }
+
     @Test
     void followsTheVolumeModeAndTheFirstOrdinal() {
         bed.edit(DrillTestbed.WORKLOAD, root -> root.withObject("/spec/ordinals").put("start", 1));

@@ -322,6 +322,7 @@ dev.portolan.DrillResult:
     time: {"type":"string","format":"date-time","description":"The time at which the copy was found ready, or the drill gave up."}
     durationSeconds: {"type":"integer","format":"int64","minimum":0,"description":"The time from the start of the drill until then, rounded up."}
     dataAgeSeconds: {"type":"integer","format":"int64","minimum":0,"description":"The age of the oldest restored snapshot when its restore began, rounded up."}
+    isolated: {"type":"boolean","description":"Whether every pod of the copy was unable to reach the member's API server when it started. Absent if the pods did not report that."}
     failure: {"type":"string","description":"The reason why the copy did not become ready. Absent if the drill passed."}
   description: "The outcome of a drill."
 dev.portolan.EmbeddedOverride:
