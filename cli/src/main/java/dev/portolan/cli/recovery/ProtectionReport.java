@@ -34,7 +34,7 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
                     List.of(
                             application.qualifiedName(),
                             status.phase().isEmpty() ? "-" : status.phase(),
-                            status.primary().map(ClusterName::value).orElse("-"),
+                            primary(status),
                             status.epoch().toString(),
                             replicas(status, now)));
             List<String> notes = notes(application);
@@ -44,6 +44,15 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
             }
         }
         return ExplainReport.table(rows) + details;
+    }
+
+    /** During a move, the replicas are already those of the new primary. */
+    private static String primary(ProtectedApplication.Status status) {
+        return status.recovery()
+                .filter(move -> !move.from().equals(move.to()))
+                .map(move -> move.from() + " -> " + move.to())
+                .or(() -> status.primary().map(ClusterName::value))
+                .orElse("-");
     }
 
     private static String replicas(ProtectedApplication.Status status, Instant now) {

@@ -1,5 +1,7 @@
 package dev.portolan.cli.recovery;
 
+import com.google.common.collect.Comparators;
+
 import dev.portolan.cli.client.ClientException;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
@@ -20,21 +22,25 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Executes a {@link RecoveryPlan}: creates the RecoveryOperations of one wave, prints their
  * progress until they have ended, and goes on to the next. A failure skips only the application's
- * dependents. Use an instance once, from one thread.
+ * dependents. A move ends when the volumes are writable, so the run finally waits for the pods. Use
+ * an instance once, from one thread.
  */
 public final class RecoveryRun {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration POD_TIMEOUT = Duration.ofMinutes(1);
 
     private final RecoveryClient client;
     private final PrintWriter progress;
     private final Duration waveTimeout;
     private final long startNanos = System.nanoTime();
     private final Map<String, Outcome> outcomes = new LinkedHashMap<>();
+    private final List<RecoveryOperation> moved = new ArrayList<>();
     private final Map<String, String> lastPrinted = new HashMap<>();
 
     /**
@@ -85,6 +91,7 @@ public final class RecoveryRun {
                     move -> start(plan.type(), move, attestStopped, drill).ifPresent(running::add));
             await(running);
         }
+        awaitPods();
         return List.copyOf(outcomes.values());
     }
 
@@ -106,6 +113,7 @@ public final class RecoveryRun {
                                 List.of()));
         print(application.qualifiedName(), "created recoveryoperation/" + operation.name());
         await(new ArrayList<>(List.of(operation)));
+        awaitPods();
         return outcomes.values().iterator().next();
     }
 
@@ -197,11 +205,7 @@ public final class RecoveryRun {
     }
 
     private void await(List<RecoveryOperation> running) throws InterruptedException {
-        Duration deadline = elapsed().plus(waveTimeout);
-        while (!running.isEmpty() && elapsed().compareTo(deadline) < 0) {
-            Thread.sleep(POLL_INTERVAL);
-            running.removeIf(this::poll);
-        }
+        removeWhenDone(running, this::poll, waveTimeout);
         for (RecoveryOperation operation : running) {
             fail(
                     applicationOf(operation),
@@ -215,17 +219,51 @@ public final class RecoveryRun {
         }
     }
 
+    /** A pod that is slow to start does not make its move a failure. */
+    private void awaitPods() throws InterruptedException {
+        removeWhenDone(moved, this::pollOutage, Comparators.min(POD_TIMEOUT, waveTimeout));
+        for (RecoveryOperation operation : moved) {
+            print(applicationOf(operation), "no pod is ready yet; see `portolan dr status`");
+        }
+    }
+
+    private void removeWhenDone(
+            List<RecoveryOperation> operations, Predicate<RecoveryOperation> poll, Duration timeout)
+            throws InterruptedException {
+        Duration deadline = elapsed().plus(timeout);
+        while (!operations.isEmpty() && elapsed().compareTo(deadline) < 0) {
+            Thread.sleep(POLL_INTERVAL);
+            operations.removeIf(operation -> {
+                try {
+                    return poll.test(operation);
+                } catch (ClientException e) {
+                    // The operation survives a leader change, so the command waits through it too.
+                    print(applicationOf(operation), "retrying: " + e.getMessage());
+                    return false;
+                }
+            });
+        }
+    }
+
+    /** Returns true if a moved application has a ready pod, or wants none. */
+    private boolean pollOutage(RecoveryOperation operation) {
+        Optional<Recovery> move =
+                client.application(operation.namespace(), operation.spec().application())
+                        .status()
+                        .lastRecovery()
+                        .filter(last -> last.outageStart().isPresent());
+        Optional<String> outage = move.flatMap(Recovery::describeOutage);
+        if (move.isPresent()) {
+            print(applicationOf(operation), outage.orElse("waiting until a pod is ready"));
+        }
+        return move.isEmpty() || outage.isPresent();
+    }
+
     /** Prints an operation's progress, and returns true if it has ended. */
     private boolean poll(RecoveryOperation operation) {
         String application = applicationOf(operation);
-        Optional<RecoveryOperation.Status> found;
-        try {
-            found = client.refresh(operation).map(RecoveryOperation::status);
-        } catch (ClientException e) {
-            // The operation survives a leader change, so the command waits through it too.
-            print(application, "retrying: " + e.getMessage());
-            return false;
-        }
+        Optional<RecoveryOperation.Status> found =
+                client.refresh(operation).map(RecoveryOperation::status);
         if (found.isEmpty()) {
             fail(application, operation.name(), State.Ended, "the operation was deleted");
             return true;
@@ -238,6 +276,9 @@ public final class RecoveryRun {
                             + status.reason()
                             + ": "
                             + status.message());
+        }
+        if (status.phase() == RecoveryOperation.Phase.Succeeded && status.recovery().isPresent()) {
+            moved.add(operation);
         }
         // A drill that keeps its copy has a result before it ends.
         boolean done = status.hasEnded() || status.drill().isPresent();

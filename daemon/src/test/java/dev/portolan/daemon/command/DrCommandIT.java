@@ -121,6 +121,7 @@ class DrCommandIT {
                             "shop/db  Completed: relocate",
                             "nothing is lost",
                             "shop/cart  created",
+                            "shop/cart  the application was down for at most",
                             "2 of 2 succeeded");
             assertThat(dr(federation, 0, "status").out())
                     .contains("Automatic failback to " + home + " is suspended");
@@ -148,12 +149,7 @@ class DrCommandIT {
             assertThat(recovery.maxLossSeconds().orElseThrow()).isPositive();
             assertThat(result.items("outcomes").getFirst().path("message").asText())
                     .isEqualTo(recovery.describe());
-            await().atMost(TIMEOUT)
-                    .until(() ->
-                            status(federation, "db")
-                                    .lastRecovery()
-                                    .flatMap(Recovery::outageSeconds)
-                                    .isPresent());
+            assertThat(recovery.outageSeconds()).as("the command waits for a pod").isPresent();
             await().atMost(TIMEOUT)
                     .until(() ->
                             metrics(federation)
