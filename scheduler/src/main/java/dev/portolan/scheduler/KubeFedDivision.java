@@ -27,7 +27,7 @@ final class KubeFedDivision {
         this.ranking = ranking;
         this.context = ranking.context();
         this.rule = context.request().policy().spec().replicas();
-        this.preferences = new ClusterPreferences(context.fleet(), rule);
+        this.preferences = context.preferences();
     }
 
     /** Adds as many of the replicas as fit on the group's clusters to the allocation. */

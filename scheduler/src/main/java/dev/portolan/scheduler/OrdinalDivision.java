@@ -46,9 +46,7 @@ final class OrdinalDivision {
         this.preferred = preferred;
         this.unpinned = unpinned;
         context = ranking.context();
-        preferences =
-                new ClusterPreferences(
-                        context.fleet(), context.request().policy().spec().replicas());
+        preferences = context.preferences();
         Workload workload = context.request().workload();
         wanted = OrdinalRange.of(workload.firstOrdinal(), workload.replicas());
         unassigned = preferred.placed();

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
@@ -169,6 +170,29 @@ final class SpreadTest {
                 .endsWith(
                         "4 on a and 2 on b; running replicas exceed the policy's max on a, because"
                                 + " they cannot move");
+    }
+
+    @Test
+    void saysWhereAShareDoesNotExceedItsMinimum() {
+        FleetFixture fleet =
+                aFleet(
+                        clusterFitting(20, "a", "a"),
+                        clusterFitting(2, "b", "b"),
+                        clusterFitting(20, "c", "c"));
+        PolicyFixture policy = aPolicy("p").dividing(Division.Pack).withReplicaLimits(3, 0);
+
+        assertThat(decide(fleet, web(10), policy).verdicts())
+                .extracting(PlacementVerdict::reason)
+                .satisfiesExactlyInAnyOrder(
+                        reason ->
+                                assertThat(reason)
+                                        .startsWith("gets 5 of")
+                                        .doesNotContain("policy's min"),
+                        reason ->
+                                assertThat(reason)
+                                        .startsWith("gets 3 of")
+                                        .contains("which is the policy's min"),
+                        reason -> assertThat(reason).contains("fewer than the policy's min of 3"));
     }
 
     @Test

@@ -105,7 +105,10 @@ public final class ClusterRanking {
     Optional<String> explainLeftOut(int cluster) {
         PlacementPolicy policy = context.request().policy();
         MemberCluster member = context.member(cluster);
-        if (isUnweighted(policy.spec().replicas(), member)) {
+        ReplicaRule rule = policy.spec().replicas();
+        if (rule.mode() == ReplicaRule.Mode.Divide
+                && rule.hasWeights()
+                && context.preferences().weight(cluster) == 0) {
             return Optional.of(policy.display() + " gives " + member.name() + " no weight");
         }
         List<ClusterGroup> groups = policy.spec().clusterGroups();
@@ -114,16 +117,6 @@ public final class ClusterRanking {
                 ? Optional.empty()
                 : Optional.of(
                         member.name() + " is in none of the clusterGroups of " + policy.display());
-    }
-
-    private static boolean isUnweighted(ReplicaRule rule, MemberCluster member) {
-        return rule.mode() == ReplicaRule.Mode.Divide
-                && rule.hasWeights()
-                && rule.perCluster().stream()
-                        .filter(entry -> entry.clusters().allows(member))
-                        .findFirst()
-                        .map(entry -> entry.weight() == 0)
-                        .orElse(true);
     }
 
     /** Returns true if the cluster may take the workload, or already has it and may keep it. */

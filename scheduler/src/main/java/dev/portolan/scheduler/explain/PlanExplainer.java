@@ -251,6 +251,7 @@ public final class PlanExplainer {
                                     + " of "
                                     + MessageText.count(
                                             context.demands().replicas(cluster), "replica")
+                                    + describeMinimum(cluster)
                                     + describeRequest(cluster)
                                     + describeGrowth(cluster)
                                     + describeFit(cluster)
@@ -274,6 +275,21 @@ public final class PlanExplainer {
         int before = context.replicasOn(cluster) + context.refusedOn(cluster);
         return (share == before ? "keeps " : "keeps " + share + " of ")
                 + MessageText.count(before, "replica");
+    }
+
+    /** Names the policy's minimum where a share does not exceed it. */
+    private String describeMinimum(int cluster) {
+        ReplicaRule rule = context.request().policy().spec().replicas();
+        int min =
+                rule.mode() == ReplicaRule.Mode.Divide && rule.hasBounds()
+                        ? context.preferences().min(cluster)
+                        : 0;
+        if (min == 0 || allocation.share(cluster) > min) {
+            return "";
+        }
+        return allocation.share(cluster) == min
+                ? ", which is the policy's min"
+                : ", fewer than the policy's min of " + min;
     }
 
     private String explainNotChosen(int cluster, double lowestChosenScore) {

@@ -90,7 +90,7 @@ public final class PlanSummary {
         if (rule.mode() != ReplicaRule.Mode.Divide || !rule.hasBounds()) {
             return Optional.empty();
         }
-        var bounds = new ClusterPreferences(context.fleet(), rule);
+        ClusterPreferences bounds = context.preferences();
         List<ClusterName> above = chosenWhere(c -> allocation.share(c) > bounds.max(c));
         if (!above.isEmpty()) {
             return Optional.of(

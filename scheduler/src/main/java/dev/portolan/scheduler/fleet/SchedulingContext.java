@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.fleet;
 
+import com.google.common.base.Suppliers;
+
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
@@ -14,6 +16,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The inputs of one scheduling decision: the workload, its current assignment, the fleet and the
@@ -33,6 +36,7 @@ public final class SchedulingContext {
     private final MemberDemands demands;
     private final WorkloadFit fit;
     private final QuotaAllowance quota;
+    private final Supplier<ClusterPreferences> preferences;
 
     /**
      * @param fleet the index of the view's members
@@ -60,6 +64,9 @@ public final class SchedulingContext {
                 .ifPresent(placement ->
                         placement.status().clusters().forEach(this::releaseStuckReplicas));
         this.fit = new WorkloadFit(fleet, view.reservedCapacity(), request, demands);
+        this.preferences =
+                Suppliers.memoize(
+                        () -> new ClusterPreferences(fleet, request.policy().spec().replicas()));
         this.quota = new QuotaAllowance(this, Optional.empty());
     }
 
@@ -75,7 +82,12 @@ public final class SchedulingContext {
         this.refused = other.refused;
         this.demands = other.demands;
         this.fit = other.fit;
+        this.preferences = other.preferences;
         this.quota = new QuotaAllowance(this, cap);
+    }
+
+    public ClusterPreferences preferences() {
+        return preferences.get();
     }
 
     public SchedulingContext withQuotaCap(QuotaAllowance.Cap cap) {
