@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.policy.OverridePolicy;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PropagationAnnotations;
+import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -22,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An admission check that warns if a placement or override policy selects no object or names a
- * cluster that has not joined, or if a ResourceInterpreter names no definition. Never denies a
- * write.
+ * An admission check that warns if a placement or override policy selects no object, names a
+ * cluster that has not joined or sets a field that its mode ignores, or if a ResourceInterpreter
+ * names no definition. Never denies a write.
  */
 final class PolicyTargetWarnings implements AdmissionCheck {
     private final BiFunction<String, String, Optional<ResourceType>> typeResolver;
@@ -44,7 +45,7 @@ final class PolicyTargetWarnings implements AdmissionCheck {
         if (OverridePolicy.isType(input.kind().type())) {
             return OverridePolicy.tryRead(input.object())
                     .map(policy ->
-                            review(
+                            checkTargets(
                                     input,
                                     policy.display(),
                                     policy.spec().resourceSelectors(),
@@ -53,6 +54,7 @@ final class PolicyTargetWarnings implements AdmissionCheck {
                                                     Stream.concat(
                                                             rule.clusters().clusterNames().stream(),
                                                             rule.clusters().exclude().stream()))))
+                    .map(Review::allowedWithWarnings)
                     .orElse(Review.ALLOWED);
         }
         if (!input.hasType(ResourceType.PLACEMENT_POLICIES)
@@ -66,14 +68,34 @@ final class PolicyTargetWarnings implements AdmissionCheck {
             // ModelDecodingCheck denies the write and reports the problem.
             return Review.ALLOWED;
         }
-        return review(
-                input,
-                policy.display(),
-                policy.spec().resourceSelectors(),
-                policy.spec().namedClusters().stream());
+        List<String> warnings =
+                checkTargets(
+                        input,
+                        policy.display(),
+                        policy.spec().resourceSelectors(),
+                        policy.spec().namedClusters().stream());
+        ignoredField(policy.spec().replicas()).ifPresent(warnings::add);
+        return Review.allowedWithWarnings(warnings);
     }
 
-    private Review review(
+    private static Optional<String> ignoredField(ReplicaRule rule) {
+        if (rule.mode() == ReplicaRule.Mode.Duplicate) {
+            return rule.perCluster().isEmpty()
+                            && rule.division() == ReplicaRule.DUPLICATE.division()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "spec.replicas: division and perCluster have no effect without mode:"
+                                    + " Divide");
+        }
+        return rule.division().usesWeights()
+                        || rule.perCluster().stream().allMatch(entry -> entry.weight() == 1)
+                ? Optional.empty()
+                : Optional.of(
+                        "spec.replicas.perCluster: weight has no effect with division: %s; use Weighted"
+                                .formatted(rule.division()));
+    }
+
+    private List<String> checkTargets(
             Input input,
             String policy,
             List<ResourceSelector> selectors,
@@ -105,7 +127,7 @@ final class PolicyTargetWarnings implements AdmissionCheck {
                                         + " names cluster \""
                                         + cluster
                                         + "\", which has not joined the federation"));
-        return Review.allowedWithWarnings(warnings);
+        return warnings;
     }
 
     private static Review reviewInterpreter(Input input) {

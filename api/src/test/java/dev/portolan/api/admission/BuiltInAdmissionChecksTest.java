@@ -173,6 +173,26 @@ class BuiltInAdmissionChecksTest {
                 .contains("PlacementPolicy shop/web selects nothing yet", "apps/v1 Deployment db");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Divide, Even, 4, weight has no effect with division: Even",
+        "Divide, Even, 1, ",
+        "Divide, Weighted, 4, ",
+        "Duplicate, Weighted, 4, have no effect without mode: Divide"
+    })
+    void warnsAboutAFieldThatTheModeIgnores(
+            String mode, String division, int weight, String warning) {
+        String replicas =
+                """
+                , "replicas": {"mode": "%s", "division": "%s", "perCluster": [{"weight": %d}]}
+                """
+                        .formatted(mode, division, weight);
+
+        assertThat(review(ResourceType.PLACEMENT_POLICIES, POLICY.formatted(replicas)).warnings())
+                .hasSize(warning == null ? 0 : 1)
+                .allSatisfy(text -> assertThat(text).contains(warning));
+    }
+
     @Test
     void warnsAboutAnInterpreterWithoutADefinition() {
         String mistyped =
