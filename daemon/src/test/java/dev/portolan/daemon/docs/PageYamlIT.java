@@ -24,9 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPairGenerator;
+import java.security.KeyFactory;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -86,7 +89,9 @@ class PageYamlIT {
 
     @BeforeAll
     static void start() throws Exception {
-        byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPublic().getEncoded();
+        // A random key would add a line to the recorded objects each time.
+        var fixed = new RSAPublicKeySpec(BigInteger.ONE.setBit(3071), RSAKeyGenParameterSpec.F4);
+        byte[] key = KeyFactory.getInstance("RSA").generatePublic(fixed).getEncoded();
         for (PageCode code : PageCode.ofAllPages()) {
             if (!code.language().equals("yaml")
                     || OTHER_CONFIGURATION.matcher(code.text()).lookingAt()) {
