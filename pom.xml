@@ -57,7 +57,7 @@
 
   <properties>
     <!-- Portolan's version. After a change, regenerate its copies: see Release in CONTRIBUTING.md. -->
-    <revision>0.1.0-SNAPSHOT</revision>
+    <revision>0.1.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
