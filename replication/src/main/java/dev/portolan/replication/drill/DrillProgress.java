@@ -175,20 +175,23 @@ public final class DrillProgress {
                                                         time, restore.startTime()))
                                         .stream())
                         .max(Comparator.naturalOrder());
+        Optional<Boolean> isolated = wasIsolated(pods);
+        // After the timeout, this message becomes the drill's failure.
+        String warning = isolated.orElse(true) ? "" : "it is not isolated, and ";
         return firstProblem(pods)
-                .map(problem -> create(running("Starting", problem), List.of(), pods))
+                .map(problem -> create(running("Starting", warning + problem), List.of(), pods))
                 .orElseGet(() ->
-                        Step.of(
-                                DrillDecider.finish(
-                                        drill, dataAgeSeconds, wasIsolated(pods), "", now)));
+                        Step.of(DrillDecider.finish(drill, dataAgeSeconds, isolated, "", now)));
     }
 
     /** One pod that reached the network decides. Otherwise all must have reported. */
     private Optional<Boolean> wasIsolated(List<Document> pods) {
         List<String> reports =
                 pods.stream()
-                        .map(pod -> find(pod, found.pods()).orElseThrow())
-                        .map(DrillManifests::isolationReport)
+                        .map(pod ->
+                                find(pod, found.pods())
+                                        .map(DrillManifests::isolationReport)
+                                        .orElse(""))
                         .toList();
         if (reports.stream().anyMatch(report -> report.startsWith("not isolated"))) {
             return Optional.of(false);

@@ -183,6 +183,20 @@ class DrillIT {
     }
 
     @Test
+    void aFailureSaysThatAPodWasNotIsolated() {
+        bed.setStatus(
+                startCopy().getFirst(),
+                """
+                {'initContainerStatuses': [
+                  {'name': 'portolan-isolation', 'state': {'terminated': {'message': 'not isolated'}}}]}
+                """);
+        bed.run(100);
+        bed.run(1);
+
+        assertThat(bed.lastDrill().orElseThrow().failure()).startsWith("it is not isolated");
+    }
+
+    @Test
     void startsNoCopyAfterAFailedRestore() {
         bed.request("d", "'type': 'Drill'");
         bed.restored("data", 0, "no space left");
