@@ -56,7 +56,12 @@ public final class RecoveryRun {
             State state,
             String message,
             Optional<Recovery> recovery,
-            Optional<DrillResult> drill) {}
+            Optional<DrillResult> drill) {
+        private Outcome withRecovery(Recovery move) {
+            return new Outcome(
+                    application, operation, succeeded, state, message, Optional.of(move), drill);
+        }
+    }
 
     /** The certainty of an outcome. */
     public enum State {
@@ -245,18 +250,24 @@ public final class RecoveryRun {
         }
     }
 
-    /** Returns true if a moved application has a ready pod, or wants none. */
+    /** Returns true if a moved application has a ready pod, wants none, or has moved again. */
     private boolean pollOutage(RecoveryOperation operation) {
+        String application = applicationOf(operation);
+        Outcome outcome = outcomes.get(application);
+        Epoch epoch = outcome.recovery().orElseThrow().epoch();
         Optional<Recovery> move =
                 client.application(operation.namespace(), operation.spec().application())
                         .status()
                         .lastRecovery()
-                        .filter(last -> last.outageStart().isPresent());
-        Optional<String> outage = move.flatMap(Recovery::describeOutage);
-        if (move.isPresent()) {
-            print(applicationOf(operation), outage.orElse("waiting until a pod is ready"));
+                        .filter(last ->
+                                last.epoch().equals(epoch) && last.outageStart().isPresent());
+        if (move.isEmpty()) {
+            return true;
         }
-        return move.isEmpty() || outage.isPresent();
+        outcomes.put(application, outcome.withRecovery(move.get()));
+        Optional<String> outage = move.get().describeOutage();
+        print(application, outage.orElse("waiting until a pod is ready"));
+        return outage.isPresent();
     }
 
     /** Prints an operation's progress, and returns true if it has ended. */

@@ -149,7 +149,9 @@ class DrCommandIT {
             assertThat(recovery.maxLossSeconds().orElseThrow()).isPositive();
             assertThat(result.items("outcomes").getFirst().path("message").asText())
                     .isEqualTo(recovery.describe());
-            assertThat(recovery.outageSeconds()).as("the command waits for a pod").isPresent();
+            assertThat(result.items("outcomes").getFirst().at("/recovery/outageSeconds").asLong())
+                    .as("the command waits for a pod")
+                    .isEqualTo(recovery.outageSeconds().orElseThrow());
             await().atMost(TIMEOUT)
                     .until(() ->
                             metrics(federation)
