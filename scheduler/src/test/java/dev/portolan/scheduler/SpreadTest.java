@@ -1,6 +1,7 @@
 package dev.portolan.scheduler;
 
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -13,9 +14,11 @@ import static dev.portolan.scheduler.SpreadFixture.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
@@ -23,6 +26,7 @@ import dev.portolan.model.policy.ReplicaRule.Division;
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tests spread rules, cluster groups (sets of clusters that fill in order) and per-cluster replica
@@ -193,6 +197,22 @@ final class SpreadTest {
                                         .startsWith("gets 3 of")
                                         .contains("which is the policy's min"),
                         reason -> assertThat(reason).contains("fewer than the policy's min of 3"));
+    }
+
+    @Test
+    void weightsDoNotKeepADuplicateWhereNobodyCanCallIt() {
+        FleetFixture fleet = aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"));
+        PolicyFixture policy =
+                aPolicy("p")
+                        .dividing(Division.Weighted)
+                        .withClusterWeight(2, "a")
+                        .duplicating()
+                        .withMaxClusters(1);
+        PlacementRequest request =
+                web(2).requestWith(policy).withUncallable(Set.of(new ClusterName("a")));
+
+        assertThat(Scheduler.standard().decide(fleet.build(), request, TRANSITION_TIME).reason())
+                .startsWith("2 replicas on b");
     }
 
     @Test

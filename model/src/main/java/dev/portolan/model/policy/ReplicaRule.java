@@ -121,12 +121,13 @@ public record ReplicaRule(
 
     /** Returns true if only the clusters that {@link #perCluster} matches get replicas. */
     public boolean hasWeights() {
-        return division.usesWeights() && !perCluster.isEmpty();
+        return mode == Mode.Divide && division.usesWeights() && !perCluster.isEmpty();
     }
 
     /** Returns true if any cluster has a minimum or a maximum. */
     public boolean hasBounds() {
-        return perCluster.stream().anyMatch(entry -> entry.min() > 0 || entry.max() > 0);
+        return mode == Mode.Divide
+                && perCluster.stream().anyMatch(entry -> entry.min() > 0 || entry.max() > 0);
     }
 
     /** Returns true if replicas stay on an eligible cluster even if another would be better. */

@@ -60,6 +60,10 @@ public record PodLimits(
         boolean isCapped =
                 !placed.status().quotaLimits().isEmpty()
                         || policy.stream()
+                                .filter(found ->
+                                        found.content()
+                                                .text("spec", "replicas", "mode")
+                                                .equals(ReplicaRule.Mode.Divide.name()))
                                 .flatMap(found ->
                                         found
                                                 .content()

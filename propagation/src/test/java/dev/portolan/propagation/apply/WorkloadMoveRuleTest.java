@@ -152,8 +152,8 @@ class WorkloadMoveRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"weight, 4", "min, 4", "max, 0"})
-    void replicasBeyondAMaximumDoNotWaitForRoom(String field, int pending) {
+    @CsvSource({"Divide, weight, 4", "Divide, min, 4", "Divide, max, 0", "Duplicate, max, 4"})
+    void replicasBeyondAMaximumDoNotWaitForRoom(String mode, String field, int pending) {
         Placement placement =
                 Placement.read(
                         json(
@@ -165,8 +165,8 @@ class WorkloadMoveRuleTest {
                         Revision.ZERO,
                         Revision.ZERO,
                         json(
-                                "{'spec': {'replicas': {'perCluster': [{'%s': 2}]}}}"
-                                        .formatted(field)));
+                                "{'spec': {'replicas': {'mode': '%s', 'perCluster': [{'%s': 2}]}}}"
+                                        .formatted(mode, field)));
 
         assertThat(PodLimits.of(placement, Optional.of(policy), /* hasQuota= */ false).pending())
                 .isEqualTo(pending);

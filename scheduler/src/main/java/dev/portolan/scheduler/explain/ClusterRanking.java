@@ -3,7 +3,6 @@ package dev.portolan.scheduler.explain;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.policy.ClusterGroup;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.filter.FilterResults;
@@ -105,10 +104,7 @@ public final class ClusterRanking {
     Optional<String> explainLeftOut(int cluster) {
         PlacementPolicy policy = context.request().policy();
         MemberCluster member = context.member(cluster);
-        ReplicaRule rule = policy.spec().replicas();
-        if (rule.mode() == ReplicaRule.Mode.Divide
-                && rule.hasWeights()
-                && context.preferences().weight(cluster) == 0) {
+        if (policy.spec().replicas().hasWeights() && context.preferences().weight(cluster) == 0) {
             return Optional.of(policy.display() + " gives " + member.name() + " no weight");
         }
         List<ClusterGroup> groups = policy.spec().clusterGroups();

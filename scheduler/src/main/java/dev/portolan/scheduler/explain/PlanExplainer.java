@@ -279,9 +279,8 @@ public final class PlanExplainer {
 
     /** Names the policy's minimum where a share does not exceed it. */
     private String describeMinimum(int cluster) {
-        ReplicaRule rule = context.request().policy().spec().replicas();
         int min =
-                rule.mode() == ReplicaRule.Mode.Divide && rule.hasBounds()
+                context.request().policy().spec().replicas().hasBounds()
                         ? context.preferences().min(cluster)
                         : 0;
         if (min == 0 || allocation.share(cluster) > min) {

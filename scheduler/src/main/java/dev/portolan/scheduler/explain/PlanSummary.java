@@ -86,8 +86,7 @@ public final class PlanSummary {
 
     /** Names the clusters that exceed their maximum, or else those that have reached it. */
     private Optional<String> explainMaximums() {
-        ReplicaRule rule = context.request().policy().spec().replicas();
-        if (rule.mode() != ReplicaRule.Mode.Divide || !rule.hasBounds()) {
+        if (!context.request().policy().spec().replicas().hasBounds()) {
             return Optional.empty();
         }
         ClusterPreferences bounds = context.preferences();
