@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -253,7 +254,7 @@ public final class RecoveryRun {
     /** Returns true if a moved application has a ready pod, wants none, or has moved again. */
     private boolean pollOutage(RecoveryOperation operation) {
         String application = applicationOf(operation);
-        Outcome outcome = outcomes.get(application);
+        Outcome outcome = Objects.requireNonNull(outcomes.get(application));
         Epoch epoch = outcome.recovery().orElseThrow().epoch();
         Optional<Recovery> move =
                 client.application(operation.namespace(), operation.spec().application())
