@@ -55,6 +55,16 @@ class VolumeFailoverIT {
 
     @Order(0)
     @Test
+    void nodeAutoscalersMustKeepTheNodeWithTheSnapshots() {
+        LabKubectl primary = federation.member(postgres.primary());
+
+        eventually(() ->
+                assertThat(primary.run("get", "nodes", "-o=jsonpath={..annotations}"))
+                        .contains("\"karpenter.sh/do-not-disrupt\":\"true\""));
+    }
+
+    @Order(0)
+    @Test
     @Tag("long")
     void aDatabaseWithoutAPodIsUnavailable() {
         LabKubectl primary = postgres.onPrimary();

@@ -53,10 +53,6 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
             new ApiCatalog.Resource(
                     ResourceType.RETAINED_COPIES, "v1alpha1", RetainedCopy.KIND, false);
     private static final int MAX_CONFLICTS = 4;
-    private static final List<String> KEEP_NODE_ANNOTATIONS =
-            List.of(
-                    "cluster-autoscaler.kubernetes.io/scale-down-disabled",
-                    "karpenter.sh/do-not-disrupt");
 
     private final MemberApi api;
     private final KubernetesClient client;
@@ -239,23 +235,20 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
         return Optional.empty();
     }
 
-    /**
-     * Server-side apply records who has set an annotation. Without force, it keeps another client's
-     * value, and it removes only what no other client has set as well.
-     */
     @Override
     public void keepNode(boolean keep) {
         if (ownNode.isEmpty()) {
             return;
         }
         ResourceKey key = ResourceKey.of(ResourceType.NODES, ownNode.get());
-        ObjectNode node = ObjectSkeleton.of("v1", "Node", key);
-        if (keep) {
-            KEEP_NODE_ANNOTATIONS.forEach(
-                    name -> node.withObject("/metadata/annotations").put(name, "true"));
+        for (int attempt = 0; attempt < MAX_CONFLICTS; attempt++) {
+            Optional<Document> patch = get(key).flatMap(node -> KeepNodePatch.of(node, keep));
+            if (patch.isEmpty()
+                    || send("PATCH", corePath(key, key.name()), patch.get(), 409).isSuccess()) {
+                return;
+            }
         }
-        String path = corePath(key, key.name()) + "?fieldManager=portolan-volumes";
-        send("PATCH", path, "application/apply-patch+yaml", Document.wrap(node), List.of(409));
+        throw new ReplicationException("the Node " + key.name() + " keeps changing");
     }
 
     @Override
@@ -327,18 +320,9 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     MemberApi.Response send(
             String method, String path, @Nullable Document body, Integer... expected) {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
-        return send(method, path, type, body, List.of(expected));
-    }
-
-    private MemberApi.Response send(
-            String method,
-            String path,
-            String type,
-            @Nullable Document body,
-            List<Integer> expected) {
         try {
             MemberApi.Response response = api.send(method, path, body == null ? null : type, body);
-            if (!response.isSuccess() && !expected.contains(response.code())) {
+            if (!response.isSuccess() && !List.of(expected).contains(response.code())) {
                 throw new ReplicationException(
                         method + " " + path + " failed: " + response.message());
             }
