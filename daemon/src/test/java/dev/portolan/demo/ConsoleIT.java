@@ -15,6 +15,7 @@ import dev.portolan.cli.client.ControlClient;
 import dev.portolan.cli.client.KubectlApply;
 import dev.portolan.cli.client.UserKubeconfig;
 import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.daemon.CpuLock;
 import dev.portolan.daemon.node.InProcessNodes;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.fixture.ExternalPrograms;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Record;
@@ -51,6 +53,7 @@ import java.util.Map;
 /** Tests the web console on the demo: its access rules over HTTP, and its pages in Chromium. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@ExtendWith(CpuLock.class)
 class ConsoleIT {
     private static final int NETWORK_OCTET = 77;
     private static final String FRONTEND = "frontend.boutique.svc.clusterset.local";

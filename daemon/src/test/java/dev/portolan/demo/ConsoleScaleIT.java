@@ -1,14 +1,17 @@
 package dev.portolan.demo;
 
+import dev.portolan.daemon.CpuLock;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.Map;
 
 /** Tests the web console in Chromium with 1,000 members, of which two are simulated clusters. */
 @Tag("long")
+@ExtendWith(CpuLock.class)
 class ConsoleScaleIT {
     private static final int NETWORK_OCTET = 78;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.daemon.CpuLock;
 import dev.portolan.daemon.node.InProcessNodes;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.telemetry.MonitoringFiles;
@@ -24,6 +25,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.PrintWriter;
@@ -45,6 +47,7 @@ import java.util.concurrent.TimeUnit;
  * unchanged.
  */
 @Tag("long")
+@ExtendWith(CpuLock.class)
 class OutageAlertsIT {
     private static final int NETWORK_OCTET = 72;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

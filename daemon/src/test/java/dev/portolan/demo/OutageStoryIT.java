@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.daemon.CpuLock;
 import dev.portolan.daemon.node.InProcessNodes;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.fixture.ExternalPrograms;
@@ -12,6 +13,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the equivalent of {@code portolan demo --story} on ephemeral ports. */
 @Tag("slow")
+@ExtendWith(CpuLock.class)
 class OutageStoryIT {
     private static final int NETWORK_OCTET = 30;
     private static final Duration REACTION_TIMEOUT = Duration.ofSeconds(60);

@@ -9,12 +9,14 @@ import com.google.common.io.Closer;
 import com.google.common.io.Resources;
 
 import dev.portolan.control.engines.LocalPorts;
+import dev.portolan.daemon.CpuLock;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +63,7 @@ import java.util.stream.IntStream;
  */
 @Timeout(180)
 @Tag("slow")
+@ExtendWith(CpuLock.class)
 class OverloadIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final String CACHED = "cached.example.";
