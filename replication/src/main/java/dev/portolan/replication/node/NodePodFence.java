@@ -222,6 +222,8 @@ public final class NodePodFence implements PodFence {
             NodeWait.until(
                     KILL_TIMEOUT,
                     "their processes did not end",
+                    "if they wait for network storage, restart the node, or end the mount with"
+                            + " umount --force and mount it again",
                     () -> watchdog.isDone(group.name()));
             freezer.thawUnlessInUse(cgroups(pods.using(group), _ -> true));
         } catch (IOException e) {

@@ -16,15 +16,22 @@ final class NodeWait {
 
     private NodeWait() {}
 
+    static void until(Duration timeout, String failure, Check check) throws IOException {
+        until(timeout, failure, "", check);
+    }
+
     /**
      * @param failure the start of the message after a timeout
+     * @param remedy its end, or empty
      */
-    static void until(Duration timeout, String failure, Check check) throws IOException {
+    static void until(Duration timeout, String failure, String remedy, Check check)
+            throws IOException {
         long startNanos = System.nanoTime();
         try {
             while (!check.holds()) {
                 if (System.nanoTime() - startNanos > timeout.toNanos()) {
-                    throw new IOException(failure + " within " + timeout.toSeconds() + " s");
+                    String message = failure + " within " + timeout.toSeconds() + " s";
+                    throw new IOException(remedy.isEmpty() ? message : message + "; " + remedy);
                 }
                 Thread.sleep(POLL_INTERVAL);
             }

@@ -152,6 +152,22 @@ class NodePodFenceIT {
     }
 
     @Test
+    void aStopFailsWithARemedyWhileAProcessOutlivesItsKill() throws Exception {
+        Process application = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        // The watchdog counts process 1 without signalling it, so it stays like one in a hung
+        // mount.
+        Path members = Files.writeString(node.cgroup("db-0").resolve("cgroup.procs"), "1\n");
+
+        assertThatThrownBy(() -> fence.stop(DATA))
+                .hasMessageContainingAll("did not end", "restart the node", "mount it again");
+        assertThat(application.waitFor()).isEqualTo(KILLED);
+
+        Files.writeString(members, "");
+        fence.stop(DATA);
+    }
+
+    @Test
     void theWatchdogKillsOnlyTheGroupsPodsWhenNobodyExtendsTheLease() throws Exception {
         node.addPod("other", /* gated= */ true, "elsewhere");
         Process other = node.startApplication("other");
