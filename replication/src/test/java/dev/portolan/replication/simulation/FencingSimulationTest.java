@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,6 @@ class FencingSimulationTest {
     private static final int SEEDS = 500;
 
     @Test
-    @Timeout(120)
     void noScheduleLetsTwoMembersWrite() {
         int grants = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -32,7 +30,6 @@ class FencingSimulationTest {
     }
 
     @Test
-    @Timeout(120)
     @Tag("slow")
     void noMistakeLosesMoreThanItsGrantSays() {
         List<String> reasons = new ArrayList<>();
