@@ -2,9 +2,12 @@ package dev.portolan.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,6 +19,20 @@ import java.util.List;
  */
 class FencingSimulationTest {
     private static final int SEEDS = 500;
+
+    /** For each test. The wall clock would also count the tests that run beside it. */
+    private static final Duration MAX_CPU_TIME = Duration.ofSeconds(60);
+
+    private final Duration cpuTimeAtStart = cpuTime();
+
+    private static Duration cpuTime() {
+        return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+    }
+
+    @AfterEach
+    void checkCpuTime() {
+        assertThat(cpuTime().minus(cpuTimeAtStart)).as("CPU time").isLessThan(MAX_CPU_TIME);
+    }
 
     @Test
     void noScheduleLetsTwoMembersWrite() {
