@@ -17,7 +17,6 @@ import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.fake.ReplicationTestbed;
-import dev.portolan.replication.generation.DurableFileOps;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -192,7 +191,8 @@ class RestoreIT {
         await().atMost(TIMEOUT)
                 .until(() -> federation.operation("back").reason().equals("RestoreFailed"));
         assertThat(federation.operation("back").message()).contains("256 levels", "fail over");
-        DurableFileOps.deleteRecursively(journal("fra").resolveSibling("d"));
+        // One atomic step, because the agent deletes the tree as soon as it is shallow enough.
+        Files.move(journal("fra").resolveSibling("d"), root.resolve("moved-away"));
         assertThat(awaitEnd("back").reason()).isEqualTo("Completed");
         assertThat(journal("fra")).hasContent("good");
     }
