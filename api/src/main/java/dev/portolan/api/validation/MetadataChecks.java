@@ -11,6 +11,7 @@ final class MetadataChecks {
             Map.of(
                     "labels", MetadataChecks::labels,
                     "annotations", MetadataChecks::annotations,
+                    "namespaceFinalizers", MetadataChecks::namespaceFinalizers,
                     "templateMetadata", MetadataChecks::templateMetadata);
 
     private static final Set<String> STANDARD_FINALIZERS =
@@ -22,7 +23,7 @@ final class MetadataChecks {
     static void objectMetadata(Field metadata) {
         labels(metadata.get("labels"));
         qualifiedNames(metadata);
-        finalizers(metadata.get("finalizers"));
+        metadata.get("finalizers").items().forEach(MetadataChecks::standardOrPrefixed);
         ownerReferences(metadata.get("ownerReferences"));
     }
 
@@ -53,14 +54,17 @@ final class MetadataChecks {
         annotations(template.get("metadata.annotations").at(template.get("annotations")));
     }
 
-    private static void finalizers(Field finalizers) {
-
+    private static void namespaceFinalizers(Field finalizers) {
         for (Field finalizer : finalizers.items()) {
-            if (!finalizer.text().contains("/")
-                    && !STANDARD_FINALIZERS.contains(finalizer.text())) {
-                finalizer.invalid(
-                        "name is neither a standard finalizer name nor is it fully qualified");
-            }
+            TextFormat.QUALIFIED_NAME.check(finalizer.at(finalizers));
+            standardOrPrefixed(finalizer.at(finalizers));
+        }
+    }
+
+    private static void standardOrPrefixed(Field finalizer) {
+        if (!finalizer.text().contains("/") && !STANDARD_FINALIZERS.contains(finalizer.text())) {
+            finalizer.invalid(
+                    "name is neither a standard finalizer name nor is it fully qualified");
         }
     }
 

@@ -183,7 +183,7 @@ v1.OpaqueDeviceConfiguration: {driver: required always:driverName maxLength(63),
 v1.ConfigMap: {$: configMapData}
 v1.Secret: {$: secretData, type: immutable}
 v1.ServiceAccount: {}
-v1.Namespace: {}
+v1.Namespace: {spec.finalizers: namespaceFinalizers}
 v1.LimitRangeSpec: {limits: unique(type)}
 v1.LimitRangeItem: {$: limitRangeItem, type: any}
 v1.ResourceQuotaSpec:

@@ -115,6 +115,18 @@ class ApiControllersIT {
     }
 
     @Test
+    void refusesAMistypedFinalizerThatWouldHoldANamespaceForever() {
+        String spec = "'spec': {'finalizers': ['kubernets']}";
+        api.expect(
+                422,
+                "root",
+                "POST",
+                "/api/v1/namespaces",
+                "{'metadata': {'name': 'a'}, " + spec + "}");
+        api.expect(422, "root", "PUT", createShop() + "/finalize", "{" + spec + "}");
+    }
+
+    @Test
     void aTerminatingNamespaceDeletesItsPodsFirstAndSaysWhatHoldsIt() {
         String shop = createShop();
         api.expect(

@@ -449,6 +449,8 @@ binaryData: {logo: aGVsbG8=}
 ---
 {apiVersion: v1, kind: Namespace, metadata: {name: differential-seed, labels: {team: shop}}}
 ---
+{apiVersion: v1, kind: Namespace, metadata: {name: differential-held}, spec: {finalizers: [example.com/hold]}}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: "shop:reader"}

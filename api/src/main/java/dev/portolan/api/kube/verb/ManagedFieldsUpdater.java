@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 /** The maintenance of {@code metadata.managedFields} for writes other than server-side apply. */
 final class ManagedFieldsUpdater {
     private static final Set<ResourceType> REWRITTEN_TYPES =
-            Set.of(ResourceType.SERVICES, ResourceType.VOLUME_CLAIMS);
+            Set.of(ResourceType.SERVICES, ResourceType.VOLUME_CLAIMS, ResourceType.NAMESPACES);
 
     private ManagedFieldsUpdater() {}
 
@@ -107,8 +107,8 @@ final class ManagedFieldsUpdater {
     }
 
     /**
-     * Returns the correction of the managedFields of a Service or a claim. Kubernetes records them
-     * before it restores, generates or drops fields of the submitted object.
+     * Returns the correction of the managedFields of a Service, a claim or a Namespace. Kubernetes
+     * records them before it restores, generates or drops fields of the submitted object.
      */
     static UnaryOperator<Document> asSubmitted(
             ResourceRequest request, Document old, ObjectNode submitted, Instant now) {
@@ -116,11 +116,13 @@ final class ManagedFieldsUpdater {
         if (!request.subresource().isEmpty() || !REWRITTEN_TYPES.contains(kind.type())) {
             return UnaryOperator.identity();
         }
+        ObjectNode normalized = submitted.deepCopy();
+        KindNormalizer.normalize(kind, normalized);
         Document recorded =
                 recordServed(
                         request,
                         Optional.of(KindDefaults.served(kind, old)),
-                        KindDefaults.withoutGeneratedValues(kind, Document.copyOf(submitted)),
+                        KindDefaults.withoutGeneratedValues(kind, Document.wrap(normalized)),
                         now);
         return next -> withFields(next, recorded.at("metadata", "managedFields"));
     }

@@ -111,7 +111,7 @@ final class MetadataRules {
 
     /**
      * Initializes the server-managed metadata of a new object. Drops the status if the kind has
-     * that subresource.
+     * that subresource, and adds Kubernetes' finalizer to those in the spec of a Namespace.
      */
     static void prepareForCreate(ServedKind kind, ObjectNode object, String uid, Instant now) {
         ObjectNode metadata = (ObjectNode) object.get("metadata");
@@ -126,6 +126,12 @@ final class MetadataRules {
         metadata.put("generation", 1);
         if (kind.hasStatus()) {
             object.remove("status");
+        }
+        if (kind.type().equals(ResourceType.NAMESPACES)
+                && object.at("/spec/finalizers") instanceof ArrayNode finalizers
+                && !finalizers.isEmpty()
+                && finalizers.valueStream().map(JsonNode::asText).noneMatch("kubernetes"::equals)) {
+            finalizers.add("kubernetes");
         }
     }
 
