@@ -1,10 +1,11 @@
 package dev.portolan.autoscaling;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableMap;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
  * @param recommendation the count to remember for the stabilization windows
  * @param metrics the entries of {@code status.currentMetrics}, in the order of the spec
  * @param conditions the conditions to set; of two with one type, the later counts
- * @param warnings the messages of Warning events by reason, to record if a condition changes
+ * @param warnings the messages of Warning events by reason, to record in order if a condition
+ *     changes
  */
 @RecordBuilder
 record ScalingDecision(
@@ -31,7 +33,7 @@ record ScalingDecision(
     ScalingDecision {
         metrics = List.copyOf(metrics);
         conditions = List.copyOf(conditions);
-        warnings = Map.copyOf(warnings);
+        warnings = ImmutableMap.copyOf(warnings);
     }
 
     /**
@@ -59,7 +61,7 @@ record ScalingDecision(
     }
 
     ScalingDecision withWarning(String warningReason, String message) {
-        Map<String, String> extended = new HashMap<>(warnings);
+        Map<String, String> extended = new LinkedHashMap<>(warnings);
         extended.put(warningReason, message);
         return withWarnings(extended);
     }

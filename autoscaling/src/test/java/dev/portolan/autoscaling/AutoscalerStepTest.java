@@ -113,8 +113,8 @@ class AutoscalerStepTest {
 
         assertThat(decide(metrics, 2, "2: 100 100").desired()).isEqualTo(4);
         assertThat(idle.desired()).isEqualTo(2);
-        assertThat(idle.warnings())
-                .containsOnlyKeys("FailedGetExternalMetric", "FailedComputeMetricsReplicas");
+        assertThat(idle.warnings().keySet())
+                .containsExactly("FailedGetExternalMetric", "FailedComputeMetricsReplicas");
     }
 
     @Test
