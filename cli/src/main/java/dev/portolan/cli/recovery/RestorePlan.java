@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * The restore points to which an application would roll back, and the writes that it would lose.
  * Pure.
  *
- * @param choice the user's choice, limited to points that lose no more than those shown
+ * @param choice the user's choice, limited to points that lose no more than the report says
  * @param points the point of each volume group
  */
 public record RestorePlan(
@@ -98,7 +98,14 @@ public record RestorePlan(
             throw new ClientException(String.valueOf(e.getMessage()));
         }
         Optional<Instant> oldest =
-                points.values().stream().map(RestorePoint::time).min(Comparator.naturalOrder());
+                points.entrySet().stream()
+                        .map(group ->
+                                choice.substituteFor(
+                                                group.getValue(),
+                                                available.getOrDefault(group.getKey(), List.of()))
+                                        .orElse(group.getValue())
+                                        .time())
+                        .min(Comparator.naturalOrder());
         return new RestorePlan(
                 application,
                 new RestorePoint.Choice(
@@ -112,13 +119,25 @@ public record RestorePlan(
     }
 
     public String report(Instant now) {
-        Instant oldest = choice.notBefore().orElseThrow();
+        Instant oldest =
+                points.values().stream()
+                        .map(RestorePoint::time)
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow();
+        String atWorst =
+                choice.notBefore()
+                        .filter(oldest::isAfter)
+                        .map(time ->
+                                "\nIf newer snapshots displace a planned one first, it loses at most those after %s (%s ago)."
+                                        .formatted(time, age(time, now)))
+                        .orElse("");
         return "Restore plan for "
                 + application.qualifiedName()
                 + ":\n"
                 + table(Maps.transformValues(points, point -> List.of(point)), now).stripTrailing()
                 + "\nThe application stops, and loses all writes acknowledged after %s (%s ago)."
                         .formatted(oldest, age(oldest, now))
+                + atWorst
                 + "\nIts current volumes are kept on the primary's node, for `portolan dr fetch`.";
     }
 

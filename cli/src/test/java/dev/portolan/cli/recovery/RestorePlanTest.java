@@ -3,7 +3,9 @@ package dev.portolan.cli.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeBackup;
 
@@ -11,10 +13,18 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 class RestorePlanTest {
     private static final Instant NOW = Instant.parse("2026-03-01T03:00:00Z");
+    private static final String APPLICATION =
+            """
+            {"metadata": {"namespace": "shop", "name": "db"},
+             "spec": {"policy": "p", "workload": {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "db"}}}
+            """;
 
     @Test
     void takesNoPointFromTheFutureForTheLatest() {
@@ -22,6 +32,34 @@ class RestorePlanTest {
 
         assertThatThrownBy(() -> RestorePlan.checkLatest(NOW.plusSeconds(61), NOW))
                 .hasMessageContainingAll("2026-03-01T03:01:01Z", "--as-of");
+    }
+
+    @Test
+    void permitsAndShowsTheSubstituteOfAPointThatMayNotLast() {
+        var newest = new RestorePoint(new Generation(9), NOW.plusSeconds(10));
+        var lasting = new RestorePoint(new Generation(5), NOW.minusSeconds(2));
+        Function<Instant, RestorePlan> planAsOf =
+                time ->
+                        RestorePlan.of(
+                                ProtectedApplication.read(Document.parse(APPLICATION)),
+                                Map.of("data", List.of(newest, lasting)),
+                                new RestorePoint.Choice(
+                                        Optional.of(time),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty()));
+
+        RestorePlan plan = planAsOf.apply(newest.time());
+
+        assertThat(plan.points()).containsValue(newest);
+        assertThat(plan.choice().notBefore()).contains(lasting.time());
+        assertThat(plan.report(NOW))
+                .containsSubsequence(
+                        "acknowledged after " + newest.time(),
+                        "at most those after " + lasting.time());
+        assertThat(planAsOf.apply(NOW).report(NOW)).doesNotContain("at most");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.portolan.model.schema.OpenApi;
 import dev.portolan.model.schema.Required;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,10 @@ public record RestorePoint(
 
     public RestorePoint heldBy(Source holder) {
         return new RestorePoint(generation, time, Optional.of(holder));
+    }
+
+    private Instant minute() {
+        return time.truncatedTo(ChronoUnit.MINUTES);
     }
 
     /**
@@ -175,6 +180,40 @@ public record RestorePoint(
                 chosen.put(group, point.get());
             });
             return chosen;
+        }
+
+        /**
+         * Returns the point that takes the place of a chosen one that newer snapshots displace
+         * before the primary has pinned it. {@link Retention} keeps the last snapshot of a minute,
+         * but the others perhaps only for seconds. So this is the last one of the minute before, or
+         * else the oldest one of the same minute.
+         *
+         * @param points the points of the group, newest first, with or without the chosen one
+         * @return empty if the chosen point is known to be the last of its minute, or this choice
+         *     permits no other
+         */
+        public Optional<RestorePoint> substituteFor(
+                RestorePoint chosen, List<RestorePoint> points) {
+            Instant minute = chosen.minute();
+            boolean endsMinute =
+                    points.reversed().stream()
+                            .filter(point -> point.time().isAfter(chosen.time()))
+                            .limit(1)
+                            .anyMatch(next -> next.minute().isAfter(minute));
+            if (endsMinute || retainedFrom.isPresent() || backupOf.isPresent()) {
+                return Optional.empty();
+            }
+            List<RestorePoint> older =
+                    points.stream()
+                            .filter(point -> accepts(point) && point.time().isBefore(chosen.time()))
+                            .toList();
+            return Stream.concat(
+                            older.stream()
+                                    .filter(point ->
+                                            point.minute().equals(minute.minusSeconds(60))),
+                            older.reversed().stream()
+                                    .filter(point -> point.minute().equals(minute)))
+                    .findFirst();
         }
 
         /** Returns true if a point may be chosen. The newest such point is. */

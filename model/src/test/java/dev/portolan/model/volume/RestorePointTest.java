@@ -8,9 +8,12 @@ import com.google.common.collect.Maps;
 import dev.portolan.model.cluster.ClusterName;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,52 @@ class RestorePointTest {
     void refusesAPointThatIsOlderThanThePlannedOne() {
         assertThatThrownBy(() -> asOf(20, 16).resolve(groups))
                 .hasMessageContaining("group logs retains no generation");
+    }
+
+    /** Whenever the user plans and confirms, the default retention leaves one of the two. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 7, 20, 45, 60, 300})
+    void aPlannedPointOrItsSubstituteOutlastsFiveMinutesOfSnapshots(int intervalSeconds) {
+        List<List<RestorePoint>> lists = new ArrayList<>(List.of(List.of()));
+        for (int second = 610; second < 1500; second += intervalSeconds) {
+            List<RestorePoint> all = new ArrayList<>(lists.getLast());
+            all.addFirst(point(second, second));
+            lists.add(
+                    Retention.DEFAULT.select(all.stream().map(RestorePoint::time).toList()).stream()
+                            .mapToObj(all::get)
+                            .toList());
+        }
+        int delay = 300 / intervalSeconds;
+
+        for (int planned = 1; planned + delay < lists.size(); planned++) {
+            List<RestorePoint> listed = lists.get(planned);
+            for (RestorePoint chosen : listed.subList(0, Math.min(2, listed.size()))) {
+                RestorePoint atWorst =
+                        asOf(chosen.time().getEpochSecond(), 0)
+                                .substituteFor(chosen, listed)
+                                .orElse(chosen);
+                RestorePoint.Choice confirmed =
+                        asOf(chosen.time().getEpochSecond(), atWorst.time().getEpochSecond());
+
+                assertThat(atWorst.time()).isAfter(chosen.time().minusSeconds(120));
+                assertThat(lists.subList(planned, planned + delay + 1))
+                        .allMatch(later ->
+                                later.contains(chosen)
+                                        || confirmed
+                                                .substituteFor(chosen, later)
+                                                .equals(Optional.of(atWorst)));
+            }
+        }
+    }
+
+    @Test
+    void noSubstituteIsOlderThanPermittedOrReplacesTheLastPointOfAMinute() {
+        List<RestorePoint> points = List.of(point(4, 120), point(3, 70), point(1, 50));
+
+        assertThat(asOf(65, 50).substituteFor(point(2, 65), points)).contains(point(1, 50));
+        assertThat(asOf(65, 51).substituteFor(point(2, 65), points)).isEmpty();
+        assertThat(asOf(70, 0).substituteFor(point(3, 70), points)).isEmpty();
+        assertThat(asOf(300, 0).substituteFor(point(5, 300), points)).isEmpty();
     }
 
     @Test

@@ -13,7 +13,10 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the statuses of RecoveryOperations, and records an event for each change of phase. */
+/**
+ * Writes the statuses of RecoveryOperations, and records an event for each change of phase or of
+ * restore point.
+ */
 final class OperationStatusWriter {
     private static final Logger LOG = LoggerFactory.getLogger(OperationStatusWriter.class);
 
@@ -47,7 +50,9 @@ final class OperationStatusWriter {
         if (!ports.update(stored, root -> Condition.setStatus(root, status))) {
             return false;
         }
-        if (status.phase() != update.operation().status().phase()) {
+        RecoveryOperation.Status before = update.operation().status();
+        if (status.phase() != before.phase()
+                || !status.restorePoints().equals(before.restorePoints())) {
             String message =
                     status.message()
                             + update.operation()

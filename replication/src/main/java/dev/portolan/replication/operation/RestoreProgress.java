@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -236,11 +237,7 @@ final class RestoreProgress {
                         now);
             }
             if (volumeGroup != null && !isAvailable(view, group, chosen)) {
-                return status.failed(
-                        "RestorePointLost",
-                        "generation %s of group %s is damaged, has other claims than the workload, or was deleted by retention; choose another restore point"
-                                .formatted(chosen.generation(), group.name().group()),
-                        now);
+                return replaceLostPoint(view, status, group.name().group(), chosen, now);
             }
             if (volumeGroup != null && !volumeGroup.status().message().isEmpty()) {
                 problem = "; " + volumeGroup.status().message();
@@ -254,6 +251,39 @@ final class RestoreProgress {
                                 + " is fetching and checking the restore point; the application"
                                 + " keeps running"
                                 + problem,
+                        now);
+    }
+
+    /** Goes on with the point's substitute while the application runs, and fails without one. */
+    private static RecoveryOperation.Status replaceLostPoint(
+            ApplicationView view,
+            RecoveryOperation.Status status,
+            String group,
+            RestorePoint lost,
+            Instant now) {
+        String cause =
+                "generation %s of group %s is damaged, has other claims than the workload, or was deleted by retention"
+                        .formatted(lost.generation(), group);
+        Optional<RestorePoint> substitute =
+                view.runningOperation()
+                        .flatMap(operation -> operation.spec().restore())
+                        .filter(_ -> view.application().status().recovery().isEmpty())
+                        .flatMap(choice ->
+                                choice.substituteFor(
+                                        lost, view.restorePoints().getOrDefault(group, List.of())));
+        if (substitute.isEmpty()) {
+            return status.failed("RestorePointLost", cause + "; choose another restore point", now);
+        }
+        Map<String, RestorePoint> points = new TreeMap<>(status.restorePoints());
+        points.put(group, substitute.get());
+        return status.withRestorePoints(points)
+                .running(
+                        "RestorePointReplaced",
+                        "%s; restoring generation %s of %s instead"
+                                .formatted(
+                                        cause,
+                                        substitute.get().generation(),
+                                        substitute.get().time()),
                         now);
     }
 

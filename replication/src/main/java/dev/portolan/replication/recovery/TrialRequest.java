@@ -2,6 +2,7 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.view.ApplicationView;
@@ -17,12 +18,14 @@ public final class TrialRequest {
     private TrialRequest() {}
 
     /**
-     * Returns the token for a member's spec, which differs for each operation; empty for no trial.
+     * Returns the token for a member's spec, which differs for each operation and restore point;
+     * empty for no trial.
      */
     static String tokenFor(ApplicationView view, Grant grant, ClusterName member) {
+        Optional<RestorePoint> point = RollbackDecider.pendingPoint(view, grant);
         boolean asked =
                 member.equals(grant.primary())
-                        ? RollbackDecider.pendingPoint(view, grant).isPresent()
+                        ? point.isPresent()
                         : RequestedMove.of(view)
                                 .filter(move -> move.isPlanned() && move.target().equals(member))
                                 .isPresent();
@@ -31,7 +34,10 @@ public final class TrialRequest {
         }
         return view.runningOperation()
                 .map(operation ->
-                        operation.name() + " of " + operation.status().startTime().orElseThrow())
+                        operation.name()
+                                + " of "
+                                + operation.status().startTime().orElseThrow()
+                                + point.map(chosen -> " to " + chosen.generation()).orElse(""))
                 .orElse("failback from epoch " + grant.epoch());
     }
 

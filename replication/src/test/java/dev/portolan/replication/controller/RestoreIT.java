@@ -8,6 +8,8 @@ import static dev.portolan.replication.fake.ReplicationTestbed.SHOP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import static java.time.temporal.ChronoUnit.MINUTES;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Recovery;
@@ -31,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -98,6 +101,29 @@ class RestoreIT {
 
         assertThat(awaitEnd("back").reason()).isEqualTo("RestorePointLost");
         assertThat(federation.status().epoch()).isEqualTo(new Epoch(1));
+    }
+
+    @Test
+    void aPointThatIsLostAfterItWasChosenGivesWayToItsSubstitute() {
+        write("worse");
+        write("worst");
+        List<RestorePoint> points = federation.status().restorePoints().get("data");
+        // Of two snapshots in a row, at most one is the last of its minute.
+        RestorePoint chosen =
+                points.get(
+                        points.get(0).time().truncatedTo(MINUTES).isAfter(points.get(1).time())
+                                ? 2
+                                : 1);
+        damage(chosen);
+
+        restore("back", "'asOf': '" + chosen.time() + "'");
+
+        Recovery recovery = awaitEnd("back").recovery().orElseThrow();
+        assertThat(recovery.lostAfter().orElseThrow()).isBefore(chosen.time());
+        assertThat(federation.events())
+                .anyMatch(event ->
+                        event.startsWith("RestorePointReplaced")
+                                && event.contains("restoring generation " + recovery.generation()));
     }
 
     @Test
