@@ -400,8 +400,9 @@ class MemberRolesIT {
 
             federation.isolate("fra");
 
-            TestbedProbes.awaitStatus(
-                    federation, status -> status.recovery().or(status::lastRecovery).isPresent());
+            // The status records a failover before its grant is committed.
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> federation.backup().orElseThrow().epoch().value() > 1);
             assertThat(federation.backup().orElseThrow().primary().value()).isEqualTo("vir");
         }
     }
