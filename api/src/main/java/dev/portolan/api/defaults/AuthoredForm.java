@@ -55,6 +55,13 @@ public final class AuthoredForm {
         if (isService) {
             ServiceUpdate.carryOver(served.path("spec"), edited.withObjectProperty("spec"));
         }
+        if (kind.type().equals(ResourceType.VOLUME_CLAIMS)
+                && edited.at("/spec/dataSource").equals(served.at("/spec/dataSource"))
+                && served.path("spec").has("dataSource")) {
+            // Kubernetes fills each of the two from the other.
+            ComputedDefaults.setAbsent(
+                    edited.path("spec"), "dataSourceRef", served.at("/spec/dataSourceRef"));
+        }
         var versions = new Versions(edited, served, stored.node(), explicit);
         ObjectNode authored = authoredFields(kind.schema(), versions).deepCopy();
         if (isService) {

@@ -1,5 +1,6 @@
 package dev.portolan.api.validation;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ final class ContainerChecks {
                     "containerResource", ContainerChecks::containerResource,
                     "containerResourceName", ContainerChecks::resourceName,
                     "resources", ContainerChecks::resources,
+                    "podResources", ContainerChecks::podResources,
                     "privilegeEscalation", ContainerChecks::privilegeEscalation);
 
     static final List<String> VOLUME_FIELDS =
@@ -127,6 +129,45 @@ final class ContainerChecks {
                 request.at(requests).invalid("must be less than or equal to " + bound);
             }
         }
+    }
+
+    /** Checks that the containers fit into the resources of their pod (KEP-2837). */
+    private static void podResources(Field spec) {
+        Field pod = spec.get("resources");
+        for (String name : List.of("cpu", "memory")) {
+            Field request = pod.get("requests").key(name);
+            if (request.isPresent() && request.quantity().compareTo(requestedBy(spec, name)) < 0) {
+                request.invalid("must be greater than or equal to the requests of the containers");
+            }
+            Field limit = pod.get("limits").key(name);
+            List<Field> containers = limit.isPresent() ? spec.get("containers").items() : List.of();
+            for (int i = 0; i < containers.size(); i++) {
+                Field own = containers.get(i).get("resources.limits").key(name);
+                if (own.isPresent() && own.quantity().compareTo(limit.quantity()) > 0) {
+                    own.at(pod.get("containers").item(i).key(name).get("limits"))
+                            .invalid(
+                                    "must be less than or equal to the pod's limit of "
+                                            + limit.text());
+                }
+            }
+        }
+    }
+
+    /** Returns the most that a pod's containers request at one time. A limit is no request here. */
+    private static BigDecimal requestedBy(Field spec, String resource) {
+        BigDecimal running = BigDecimal.ZERO;
+        BigDecimal peak = BigDecimal.ZERO;
+        for (String list : List.of("initContainers", "containers")) {
+            for (Field container : spec.get(list).items()) {
+                BigDecimal sum =
+                        running.add(container.get("resources.requests").key(resource).quantity());
+                peak = peak.max(sum);
+                if (list.equals("containers") || container.get("restartPolicy").is("Always")) {
+                    running = sum;
+                }
+            }
+        }
+        return peak;
     }
 
     private static void amount(Field amount, String name) {

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checks of DeviceClasses, ResourceClaims and their templates. */
+/** The checks of DeviceClasses, ResourceClaims, their templates, and their use in pods. */
 final class DeviceChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
@@ -25,6 +25,10 @@ final class DeviceChecks {
                     DeviceChecks::selector,
                     "deviceClaim",
                     DeviceChecks::claim,
+                    "claimSource",
+                    DeviceChecks::claimSource,
+                    "claimReferences",
+                    DeviceChecks::claimReferences,
                     "claimStatus",
                     DeviceChecks::status,
                     "driverData",
@@ -42,6 +46,38 @@ final class DeviceChecks {
                 request.invalid(rule);
             } else {
                 request.required(rule);
+            }
+        }
+    }
+
+    private static void claimSource(Field claim) {
+        if (claim.has("resourceClaimName") == claim.has("resourceClaimTemplateName")) {
+            claim.invalid(
+                    "must specify exactly one of: `resourceClaimName`,"
+                            + " `resourceClaimTemplateName`");
+        }
+    }
+
+    private static void claimReferences(Field spec) {
+        Set<String> declared =
+                spec.get("resourceClaims").items().stream()
+                        .map(claim -> claim.get("name").text())
+                        .collect(Collectors.toSet());
+        for (Field container : PodChecks.containers(spec)) {
+            // An empty request stands for all of the claim's.
+            Map<String, Set<String>> used = new HashMap<>();
+            for (Field claim : container.get("resources.claims").items()) {
+                String name = claim.get("name").text();
+                String request = claim.get("request").text();
+                Set<String> requests = used.computeIfAbsent(name, _ -> new HashSet<>());
+                if (requests.contains("")
+                        || (request.isEmpty() && !requests.isEmpty())
+                        || !requests.add(request)) {
+                    claim.withText(name).duplicate();
+                }
+                if (!name.isEmpty() && !declared.contains(name)) {
+                    claim.withText(name).notFound();
+                }
             }
         }
     }

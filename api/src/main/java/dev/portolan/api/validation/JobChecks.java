@@ -13,27 +13,18 @@ import java.util.Set;
 /** The checks of Jobs and CronJobs. */
 final class JobChecks {
     static final Map<String, Rule> BY_NAME =
-            Map.of(
-                    "jobSelector",
-                    JobChecks::jobSelector,
-                    "jobUpdate",
-                    JobChecks::jobUpdate,
-                    "indexedJobName",
-                    JobChecks::indexedJobName,
-                    "jobRestartPolicy",
-                    JobChecks::restartPolicy,
-                    "indexedJob",
-                    JobChecks::indexedJob,
-                    "failurePolicy",
-                    JobChecks::failurePolicy,
-                    "exitCodes",
-                    JobChecks::exitCodes,
-                    "cronJobName",
-                    JobChecks::cronJobName,
-                    "cronSchedule",
-                    JobChecks::cronSchedule,
-                    "timeZone",
-                    JobChecks::timeZone);
+            Map.ofEntries(
+                    Map.entry("jobSelector", JobChecks::jobSelector),
+                    Map.entry("jobUpdate", JobChecks::jobUpdate),
+                    Map.entry("indexedJobName", JobChecks::indexedJobName),
+                    Map.entry("jobRestartPolicy", JobChecks::restartPolicy),
+                    Map.entry("indexedJob", JobChecks::indexedJob),
+                    Map.entry("failurePolicy", JobChecks::failurePolicy),
+                    Map.entry("successPolicy", JobChecks::successPolicy),
+                    Map.entry("exitCodes", JobChecks::exitCodes),
+                    Map.entry("cronJobName", JobChecks::cronJobName),
+                    Map.entry("cronSchedule", JobChecks::cronSchedule),
+                    Map.entry("timeZone", JobChecks::timeZone));
 
     private static final int MAX_INDEXED_PARALLELISM = 100_000;
 
@@ -155,6 +146,26 @@ final class JobChecks {
         Field job = rule.parent().parent().parent();
         if (rule.get("action").is("FailIndex") && !job.has("backoffLimitPerIndex")) {
             rule.get("action").invalid("requires the backoffLimitPerIndex to be set");
+        }
+    }
+
+    private static void successPolicy(Field policy) {
+        long completions = policy.parent().get("completions").number();
+        for (Field rule : policy.get("rules").items()) {
+            Field indexes = rule.get("succeededIndexes");
+            long available = completions;
+            if (indexes.isPresent()) {
+                long listed =
+                        StatusChecks.indexes(indexes, completions).asRanges().stream()
+                                .mapToLong(
+                                        range -> range.upperEndpoint() - range.lowerEndpoint() + 1)
+                                .sum();
+                available = rule.hasErrors() ? 0 : listed;
+            }
+            Field count = rule.get("succeededCount");
+            if (count.isPresent() && count.number() > available) {
+                count.invalid("must be less than or equal to the number of indexes, " + available);
+            }
         }
     }
 

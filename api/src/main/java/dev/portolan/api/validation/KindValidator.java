@@ -45,6 +45,15 @@ public final class KindValidator {
         if (!causes.isEmpty() && old.isPresent()) {
             causes.removeAll(run(kind, oldNode, oldNode).causes());
         }
+        if (kind.group().equals("events.k8s.io")) {
+            // Of the fields that this group renames, Kubernetes reports only this one by its new
+            // name.
+            causes.replaceAll(cause ->
+                    cause.field().equals("reportingComponent")
+                            ? new StatusCause(
+                                    cause.reason(), "reportingController", cause.message())
+                            : cause);
+        }
         if (old.isPresent() && kind.type().equals(ResourceType.REPLICATION_CONTROLLERS)) {
             // Kubernetes warns of the template that the update replaces.
             findings = run(kind, oldNode, oldNode);

@@ -12,6 +12,7 @@ final class MetadataChecks {
                     "labels", MetadataChecks::labels,
                     "annotations", MetadataChecks::annotations,
                     "namespaceFinalizers", MetadataChecks::namespaceFinalizers,
+                    "usableSelector", MetadataChecks::usableSelector,
                     "templateMetadata", MetadataChecks::templateMetadata);
 
     private static final Set<String> STANDARD_FINALIZERS =
@@ -52,6 +53,12 @@ final class MetadataChecks {
     private static void templateMetadata(Field template) {
         labels(template.get("metadata.labels").at(template.get("labels")));
         annotations(template.get("metadata.annotations").at(template.get("annotations")));
+    }
+
+    private static void usableSelector(Field selector) {
+        if (selector.hasErrors()) {
+            selector.invalid("invalid label selector");
+        }
     }
 
     private static void namespaceFinalizers(Field finalizers) {

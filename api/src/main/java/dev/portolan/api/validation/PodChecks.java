@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The checks of a pod that span its containers, volumes and settings. */
 final class PodChecks {
@@ -111,10 +110,7 @@ final class PodChecks {
     private static Set<String> tolerationKeys(JsonNode tolerations) {
         return tolerations
                 .valueStream()
-                .map(item ->
-                        Stream.of("key", "operator", "value", "effect")
-                                .map(name -> item.path(name).asText())
-                                .collect(Collectors.joining("\n")))
+                .map(SchedulingChecks::tolerationKey)
                 .collect(Collectors.toSet());
     }
 
@@ -199,11 +195,6 @@ final class PodChecks {
     }
 
     private static void initContainers(Field spec) {
-        for (Field container : spec.get("containers").items()) {
-            if (container.has("restartPolicy")) {
-                container.get("restartPolicy").forbidden("may not be set for non-init containers");
-            }
-        }
         for (Field container : spec.get("initContainers").items()) {
             if (container.get("restartPolicy").is("Always")) {
                 continue;

@@ -1,15 +1,20 @@
 package dev.portolan.api.validation;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checks of a pod's tolerations, affinity and spread constraints. */
 final class SchedulingChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
                     "toleration", SchedulingChecks::toleration,
+                    "runtimeTolerations", SchedulingChecks::runtimeTolerations,
                     "spreadConstraints", SchedulingChecks::spreadConstraints,
                     "topologyKey", SchedulingChecks::topologyKey,
                     "nodeRequirement", SchedulingChecks::nodeRequirement,
@@ -17,7 +22,34 @@ final class SchedulingChecks {
 
     private SchedulingChecks() {}
 
+    private static void runtimeTolerations(Field scheduling) {
+        Field list = scheduling.get("tolerations");
+        // Kubernetes has the name of the list twice in these paths.
+        list.at(list.get("tolerations")).items().forEach(SchedulingChecks::toleration);
+        Set<String> seen = new HashSet<>();
+        for (Field toleration : list.items()) {
+            if (!seen.add(tolerationKey(toleration.value()))) {
+                toleration.duplicate();
+            }
+        }
+    }
+
+    /** Returns what identifies a toleration: all but its {@code tolerationSeconds}. */
+    static String tolerationKey(JsonNode toleration) {
+        return Stream.of("key", "operator", "value", "effect")
+                .map(name -> toleration.path(name).asText())
+                .collect(Collectors.joining("\n"));
+    }
+
     private static void toleration(Field toleration) {
+        if (toleration.has("key")) {
+            TextFormat.QUALIFIED_NAME.check(toleration.get("key"));
+        }
+        if (toleration.has("effect")) {
+            ValueRules.oneOfValues(
+                    toleration.get("effect"),
+                    List.of("NoSchedule", "PreferNoSchedule", "NoExecute"));
+        }
         Field operator = toleration.get("operator");
         if (!toleration.has("key") && !operator.is("Exists")) {
             operator.invalid(

@@ -130,8 +130,9 @@ final class StatusChecks {
                 .flatMap(list -> status.get("uncountedTerminatedPods." + list).items().stream())
                 .filter(uid -> !uid.isEmpty() && !seen.add(uid.text()))
                 .forEach(Field::duplicate);
-        RangeSet<Long> completed = indexes(status.get("completedIndexes"));
-        if (indexes(status.get("failedIndexes")).asRanges().stream()
+        long completions = status.root().get("spec.completions").number();
+        RangeSet<Long> completed = indexes(status.get("completedIndexes"), completions);
+        if (indexes(status.get("failedIndexes"), completions).asRanges().stream()
                 .anyMatch(completed::intersects)) {
             status.get("failedIndexes").invalid("must not overlap completedIndexes");
         }
@@ -148,7 +149,7 @@ final class StatusChecks {
     }
 
     /** Checks a list such as {@code 1,3-5}, and returns its indexes up to the first error. */
-    private static RangeSet<Long> indexes(Field list) {
+    static RangeSet<Long> indexes(Field list, long completions) {
         RangeSet<Long> indexes = TreeRangeSet.create();
         long previous = -1;
         for (String part :
@@ -157,9 +158,7 @@ final class StatusChecks {
             long first = interval.matches() ? Long.parseLong(interval.group(1)) : -1;
             boolean isRange = first >= 0 && interval.group(2) != null;
             long last = isRange ? Long.parseLong(interval.group(2)) : first;
-            if (first <= previous
-                    || (isRange && last <= first)
-                    || last >= list.root().get("spec.completions").number()) {
+            if (first <= previous || (isRange && last <= first) || last >= completions) {
                 list.invalid("must be increasing indexes below spec.completions, such as 1,3-5");
                 break;
             }

@@ -51,6 +51,22 @@ public enum TextFormat {
     DOMAIN_PREFIXED_PATH(
             matching(1024, "[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[-A-Za-z0-9/._~%!$&'()*+,;=:]+"),
             "must be a domain-prefixed path (such as \"acme.io/foo\")"),
+    DEVICE_ATTRIBUTE(
+            matching(96, "[A-Za-z0-9]([-A-Za-z0-9.]{0,61}[A-Za-z0-9])?/[A-Za-z_]\\w{0,31}"),
+            "must be a domain and a C identifier, such as \"example.com/numa\""),
+    QUOTA_SCOPE(
+            matching(
+                    32,
+                    "(Not)?(Terminating|BestEffort)|PriorityClass|CrossNamespacePodAffinity|VolumeAttributesClass"),
+            "must be one of Terminating, NotTerminating, BestEffort, NotBestEffort, PriorityClass,"
+                    + " CrossNamespacePodAffinity, VolumeAttributesClass"),
+    WINDOWS_USER(
+            matching(
+                    360,
+                    "([^\\\\\\p{Cntrl}]{0,255}\\\\)?(?![."
+                            + " ]+$)[^\"/\\\\:;|=,+*?<>@\\[\\]\\p{Cntrl}]{1,104}"),
+            "must be USER or DOMAIN\\USER, and USER at most 104 characters other than"
+                    + " \"/\\:;|=,+*?<>@[]"),
     PORT_NAME(
             matching(15, "(?=.*[a-z])[a-z0-9]+(-[a-z0-9]+)*"),
             "must be at most 15 characters of a-z, 0-9 and single inner hyphens, with at least one"

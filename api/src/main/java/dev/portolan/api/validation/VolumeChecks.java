@@ -13,15 +13,26 @@ import java.util.stream.Stream;
 final class VolumeChecks {
     static final Map<String, Rule> BY_NAME =
             Map.of(
-                    "sizeLimit", VolumeChecks::sizeLimit,
-                    "downwardFile", VolumeChecks::downwardFile,
-                    "projectedPaths", VolumeChecks::projectedPaths,
-                    "accessModes", VolumeChecks::accessModes,
-                    "dataSource", VolumeChecks::dataSource,
-                    "topologies", VolumeChecks::topologies,
-                    "claimSpec", VolumeChecks::claimSpec,
-                    "claimUpdate", VolumeChecks::claimUpdate,
-                    "persistentVolume", VolumeChecks::persistentVolume);
+                    "sizeLimit",
+                    VolumeChecks::sizeLimit,
+                    "downwardFile",
+                    VolumeChecks::downwardFile,
+                    "projectedPaths",
+                    VolumeChecks::projectedPaths,
+                    "accessModes",
+                    VolumeChecks::accessModes,
+                    "dataSource",
+                    VolumeChecks::dataSource,
+                    "secretReference",
+                    VolumeChecks::secretReference,
+                    "topologies",
+                    VolumeChecks::topologies,
+                    "claimSpec",
+                    VolumeChecks::claimSpec,
+                    "claimUpdate",
+                    VolumeChecks::claimUpdate,
+                    "persistentVolume",
+                    VolumeChecks::persistentVolume);
 
     private static final List<String> ACCESS_MODES =
             List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
@@ -194,6 +205,19 @@ final class VolumeChecks {
         }
     }
 
+    private static void secretReference(Field reference) {
+        requireName(reference.get("name"), TextFormat.SUBDOMAIN);
+        requireName(reference.get("namespace"), TextFormat.DNS_LABEL);
+    }
+
+    private static void requireName(Field name, TextFormat format) {
+        if (name.isEmpty()) {
+            name.required("");
+        } else {
+            format.check(name);
+        }
+    }
+
     private static void persistentVolume(Field volume) {
         Field spec = volume.get("spec");
         Field capacity = spec.get("capacity");
@@ -213,6 +237,10 @@ final class VolumeChecks {
         if (VOLUME_SOURCES.stream().anyMatch(source -> spec.get(source).isChanged())) {
             spec.get("persistentvolumesource")
                     .forbidden("spec.persistentvolumesource is immutable after creation");
+        }
+        Field attributes = spec.get("volumeAttributesClassName");
+        if (attributes.isChanged() && !attributes.isPresent()) {
+            attributes.forbidden("may be changed, but not removed");
         }
         Field affinity = spec.get("nodeAffinity");
         if (!affinity.old().isMissingNode() && !renamesLabelsAtMost(affinity)) {

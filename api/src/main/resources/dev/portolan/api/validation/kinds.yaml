@@ -51,12 +51,12 @@ v1.JobSpec:
   backoffLimit: min(0)
   backoffLimitPerIndex: min(0) if(completionMode=NonIndexed):invalid unless(completionMode):invalid
   maxFailedIndexes: min(0) if(completionMode=NonIndexed):invalid unless(completionMode):invalid
-  successPolicy: unless(completionMode=Indexed):invalid
+  successPolicy: unless(completionMode=Indexed):invalid if(completionMode=Indexed):if(completions):successPolicy
   ttlSecondsAfterFinished: min(0)
   completionMode: enum(NonIndexed,Indexed)
   podReplacementPolicy: if(podFailurePolicy):enum(Failed) unless(podFailurePolicy):enum(Failed,TerminatingOrFailed)
   podFailurePolicy: failurePolicy
-  managedBy: domainPrefixedPath
+  managedBy: notEmpty domainPrefixedPath maxLength(63)
 v1.PodFailurePolicyRule: {action: "required enum(Count,FailIndex,FailJob,Ignore)"}
 v1.PodFailurePolicyOnExitCodesRequirement: {$: exitCodes, operator: "required enum(In,NotIn)"}
 v1.PodFailurePolicyOnPodConditionsPattern: {type: qualifiedName, status: "enum(False,True,Unknown)"}
@@ -160,6 +160,7 @@ v1.DeviceClassSpec: {selectors: maxItems(32), config: maxItems(32)}
 v1.DeviceClassConfiguration: {opaque: present}
 resource.v1.ResourceClaim: {spec: immutable}
 v1.ResourceClaimTemplate: {spec: immutable}
+v1.ResourceClaimTemplateSpec: {metadata.labels: labels, metadata.annotations: annotations}
 v1.DeviceClaim: {$: deviceClaim, requests: maxItems(32) unique(name), constraints: maxItems(32), config: maxItems(32)}
 v1.DeviceRequest: {$: deviceRequest, name: always:dnsLabel, firstAvailable: maxItems(8) unique(name)}
 v1.ExactDeviceRequest:
@@ -175,7 +176,9 @@ v1.DeviceSubRequest:
   count: if(allocationMode=ExactCount):min(1) if(allocationMode=All):invalid
 v1.DeviceSelector: {cel: present}
 v1.CELDeviceSelector: {expression: always:deviceSelector}
-v1.DeviceConstraint: {requests: maxItems(32) unique}
+v1.DeviceConstraint:
+  requests: maxItems(32) unique
+  matchAttribute: unless(distinctAttribute):required optional:deviceAttribute maxLength(96)
 v1.DeviceClaimConfiguration: {requests: maxItems(32) unique, opaque: present}
 v1.OpaqueDeviceConfiguration: {driver: required always:driverName maxLength(63), parameters: present driverData}
 
@@ -188,10 +191,15 @@ v1.LimitRangeSpec: {limits: unique(type)}
 v1.LimitRangeItem: {$: limitRangeItem, type: any}
 v1.ResourceQuotaSpec:
   hard: quotaLimits
-  scopes: each:at():among(Terminating,NotTerminating,BestEffort,NotBestEffort,PriorityClass,CrossNamespacePodAffinity,VolumeAttributesClass) immutable
+  scopes: each:at():quotaScope immutable
+v1.ScopedResourceSelectorRequirement:
+  scopeName: at(^scopeName):always:quotaScope
+  operator: at(^operator):always:among(In,NotIn,Exists,DoesNotExist)
+  values: if(operator=In,NotIn):at(^values):required if(operator=Exists,DoesNotExist):at(^values):unset
 v1.LeaseSpec: {leaseDurationSeconds: min(1), leaseTransitions: min(0)}
 v1.Role: {rules: each:namespacedRule}
-v1.ClusterRole: {rules: each:clusterRule, aggregationRule.clusterRoleSelectors: if(aggregationRule):required}
+v1.ClusterRole: {rules: each:clusterRule}
+v1.AggregationRule: {clusterRoleSelectors: required each:usableSelector}
 v1.RoleBinding: {roleRef: immutable, roleRef.kind: "enum(Role,ClusterRole)"}
 v1.ClusterRoleBinding: {roleRef: immutable, roleRef.kind: enum(ClusterRole), subjects: each:clusterSubject}
 v1.PolicyRule: {verbs: required}

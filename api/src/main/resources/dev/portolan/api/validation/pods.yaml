@@ -4,12 +4,12 @@ v1.Pod: {$: podUpdate}
 v1.PodTemplate: {}
 v1.RuntimeClass: {handler: "always:dnsLabel immutable"}
 v1.Overhead: {podFixed: values:nonNegative}
-v1.Scheduling: {nodeSelector: labels}
+v1.Scheduling: {$: runtimeTolerations, nodeSelector: labels, tolerations: opaque}
 v1.PodTemplateSpec:
   $: templateMetadata
   spec.ephemeralContainers: forbidden
 v1.PodSpec:
-  $: containerNames volumeReferences hostPorts repeatedPorts initContainers hostNamespaces operatingSystem podWarnings
+  $: containerNames volumeReferences hostPorts repeatedPorts initContainers hostNamespaces operatingSystem podResources claimReferences podWarnings
   containers: required
   volumes: unique(name)
   restartPolicy: enum(Always,OnFailure,Never)
@@ -27,7 +27,7 @@ v1.PodSpec:
   activeDeadlineSeconds: range(1,2147483647)
   overhead: values:nonNegative
   schedulingGates: uniqueItems(name)
-  resourceClaims: uniqueItems(name)
+  resourceClaims: unique(name)
   topologySpreadConstraints: spreadConstraints
 v1.PodOS: {name: "required at():enum(linux,windows)"}
 v1.PodDNSConfig:
@@ -37,8 +37,13 @@ v1.PodDNSConfigOption: {name: at():required}
 v1.HostAlias: {ip: ip, hostnames: each:subdomain}
 v1.PodReadinessGate: {conditionType: qualifiedName}
 v1.PodSchedulingGate: {name: at():qualifiedName}
-v1.PodResourceClaim: {name: required dnsLabel, resourceClaimName: subdomain, resourceClaimTemplateName: subdomain}
-v1.Toleration: {$: toleration, key: qualifiedName, effect: "enum(NoSchedule,PreferNoSchedule,NoExecute)"}
+v1.PodResourceClaim:
+  $: claimSource
+  name: required dnsLabel
+  resourceClaimName: subdomain
+  resourceClaimTemplateName: subdomain
+core.v1.ResourceClaim: {name: at():required, request: dnsLabel}
+v1.Toleration: {$: toleration}
 v1.TopologySpreadConstraint:
   maxSkew: min(1)
   minDomains: min(1) unless(whenUnsatisfiable=DoNotSchedule):invalid
@@ -125,6 +130,7 @@ v1.PodSecurityContext:
   fsGroupChangePolicy: enum(OnRootMismatch,Always)
   supplementalGroupsPolicy: enum(Merge,Strict)
   seLinuxChangePolicy: enum(Recursive)
+v1.WindowsSecurityContextOptions: {runAsUserName: windowsUser, gmsaCredentialSpecName: subdomain, gmsaCredentialSpec: notBlank}
 v1.Sysctl: {name: required sysctlName, value: any}
 v1.SeccompProfile:
   type: required enum(Localhost,RuntimeDefault,Unconfined)
@@ -154,7 +160,12 @@ v1.ConfigMapProjection: {name: required}
 v1.ServiceAccountTokenProjection: {expirationSeconds: "range(600,4294967296)", path: any}
 v1.NFSVolumeSource: {path: required always:absolutePath}
 v1.CSIVolumeSource: {driver: required always:driverName maxLength(63)}
-v1.CSIPersistentVolumeSource: {driver: required always:driverName maxLength(63)}
+v1.CSIPersistentVolumeSource:
+  driver: required always:driverName maxLength(63)
+  controllerExpandSecretRef: secretReference
+  controllerPublishSecretRef: secretReference
+  nodeExpandSecretRef: secretReference
+  nodePublishSecretRef: secretReference
 v1.LocalVolumeSource: {path: required noBacksteps}
 v1.CephFSVolumeSource: {monitors: required}
 v1.RBDVolumeSource: {monitors: required}
@@ -191,6 +202,8 @@ v1.PersistentVolumeSpec:
   storageClassName: subdomain
   volumeMode: enum(Block,Filesystem) at(/volumeMode):immutable
   nodeAffinity: if(local):present
+  volumeAttributesClassName: notEmpty subdomain
+  csi: if(volumeAttributesClassName):present
 v1.VolumeNodeAffinity: {required: present}
 v1.CSIDriverSpec:
   attachRequired: immutable

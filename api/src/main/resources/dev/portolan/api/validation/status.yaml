@@ -84,7 +84,7 @@ v1.Condition:
 
 core.v1.Event:
   $: eventNamespace
-  reportingComponent: if(eventTime):at(reportingController):required if(eventTime):at(reportingController):qualifiedName
+  reportingComponent: if(eventTime):required if(eventTime):qualifiedName
   reportingInstance: if(eventTime):required if(eventTime):atMostChars(128)
   action: if(eventTime):required if(eventTime):atMostChars(128)
   reason: if(eventTime):required if(eventTime):atMostChars(128)
@@ -103,6 +103,6 @@ events.v1.Event:
   action: immutable
   reason: immutable
   message: immutable
-  reportingComponent: at(reportingController):immutable
+  reportingComponent: immutable
   reportingInstance: immutable
 events.v1.EventSeries: {count: always:min(2)}

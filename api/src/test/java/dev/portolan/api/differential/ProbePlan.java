@@ -109,7 +109,12 @@ final class ProbePlan {
             }
         }
         for (Mutation mutation : mutations) {
+            // kube-apiserver panics at a success policy without completions, and sends no answer.
+            boolean hasNoAnswer =
+                    manifest.path("spec").has("successPolicy")
+                            && mutation.description().equals("/spec/completions remove");
             if (UPDATE_MUTATIONS.contains(mutation.name())
+                    && !hasNoAnswer
                     && !mutation.pointer().matches("/metadata/name|/stringData.*")) {
                 dryRuns.add(
                         new Probe(

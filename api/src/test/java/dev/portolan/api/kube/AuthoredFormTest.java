@@ -64,6 +64,21 @@ class AuthoredFormTest {
     }
 
     @Test
+    void keepsTheRestartRulesOfAContainerForTheMembersThatKnowThem() {
+        String spec =
+                SPEC.replace(
+                        "\"stdin\": false",
+                        """
+                        "restartPolicy": "Never",
+                        "restartPolicyRules": [{"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}]
+                        """);
+
+        assertThat(apply(WEB, "{apiVersion: apps/v1, kind: Deployment, spec: " + spec + "}").code())
+                .isEqualTo(200);
+        assertThat(storedSpec(ResourceType.DEPLOYMENTS)).isEqualTo(Document.parse(spec).node());
+    }
+
+    @Test
     void anEmptyObjectStaysWhenItsDefaultsLoseTheirOwner() {
         String manifest =
                 "{apiVersion: apps/v1, kind: Deployment, spec: "

@@ -17,6 +17,12 @@ differences:
   - name: Claim size
     request: PersistentVolumeClaim patch /spec/resources/requests/storage other
     difference: 'cause only in Portolan: FieldValueForbidden spec\.resources\.requests\.storage'
+  - name: Claim size
+    request: PersistentVolumeClaim patch /spec/volumeAttributesClassName (remove|other)
+    difference: 'code 422 in Kubernetes, 200 in Portolan|cause only in Kubernetes: FieldValueForbidden spec'
+  - name: Field owners
+    request: ServiceAccount (create|patch) /secrets/\*(/name)? (empty|remove)|Event patch /eventTime remove
+    difference: 'field /metadata/managedFields(: absent in Kubernetes, .*|/0/fieldsV1/f:eventTime: .*)'
   - name: Unknown fields
     request: KubeFedConfig (apply|apply again)
     difference: 'code 500 in Kubernetes, 400 in Portolan'

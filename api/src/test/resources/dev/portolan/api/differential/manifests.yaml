@@ -562,3 +562,145 @@ action: Scale
 reason: Scaled
 note: Two replicas
 type: Normal
+---
+container:
+  lifecycle: {postStart: {httpGet: {port: 80}}, preStop: {tcpSocket: {port: 80}}}
+  securityContext: {appArmorProfile: {type: Localhost, localhostProfile: web}}
+---
+pod:
+  hostUsers: false
+  overhead: {cpu: 100m}
+  resources: {requests: {cpu: "1"}, limits: {cpu: "2", memory: 1Gi}}
+  resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu}]
+  securityContext: {seLinuxChangePolicy: Recursive, supplementalGroupsPolicy: Strict}
+  containers:
+    - name: web
+      image: web:1
+      resources: {requests: {cpu: 500m}, limits: {cpu: "2"}, claims: [{name: gpu, request: large}]}
+      volumeMounts: [{name: cache, mountPath: /cache, subPathExpr: $(KEY), readOnly: true, recursiveReadOnly: Enabled}]
+  volumes: [{name: cache, emptyDir: {}}]
+---
+pod:
+  os: {name: windows}
+  hostNetwork: true
+  securityContext: {windowsOptions: {hostProcess: true, runAsUserName: 'NT AUTHORITY\SYSTEM', gmsaCredentialSpecName: web, gmsaCredentialSpec: "{}"}}
+  affinity:
+    podAntiAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - {topologyKey: zone, labelSelector: {matchLabels: {app: web}}, matchLabelKeys: [tier], mismatchLabelKeys: [tenant]}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: leader}
+spec:
+  completionMode: Indexed
+  completions: 4
+  managedBy: example.com/queue
+  successPolicy: {rules: [{succeededIndexes: "0,2-3", succeededCount: 1}]}
+  template: {spec: {restartPolicy: Never, containers: [{name: shard, image: "shard:1"}]}}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: clone}
+spec:
+  accessModes: [ReadWriteOncePod]
+  volumeAttributesClassName: gold
+  resources: {requests: {storage: 10Gi}}
+  dataSourceRef: {apiGroup: example.com, kind: Image, name: base}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: differential-sum}
+aggregationRule: {clusterRoleSelectors: [{matchLabels: {example.com/part: "true"}}]}
+---
+apiVersion: v1
+kind: ResourceQuota
+metadata: {name: scoped}
+spec: {hard: {cpu: "4"}, scopes: [Terminating], scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: In, values: [high]}]}}
+---
+apiVersion: v1
+kind: LimitRange
+metadata: {name: ratio}
+spec: {limits: [{type: Pod, maxLimitRequestRatio: {cpu: "4"}}, {type: PersistentVolumeClaim, max: {storage: 1Ti}}]}
+---
+apiVersion: resource.k8s.io/v1
+kind: ResourceClaimTemplate
+metadata: {name: pair}
+spec:
+  metadata: {labels: {app: web}}
+  spec:
+    devices:
+      requests: [{name: gpu, exactly: {deviceClassName: gpu}}]
+      constraints: [{requests: [gpu], matchAttribute: example.com/numa}]
+---
+apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: {name: differential-tolerant}
+handler: runsc
+scheduling: {tolerations: [{key: sandbox, operator: Exists}]}
+---
+pod:
+  hostPID: true
+  setHostnameAsFQDN: true
+  serviceAccount: web
+  securityContext: {appArmorProfile: {type: Unconfined}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: pinned}, spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.7, ports: [{port: 80}]}}
+---
+apiVersion: v1
+kind: ReplicationController
+metadata: {name: chosen}
+spec: {minReadySeconds: 5, selector: {app: web}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:1"}]}}}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: eager}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: eager}
+  maxReplicas: 10
+  metrics: [{type: External, external: {metric: {name: queue, selector: {matchLabels: {topic: orders}}}, target: {type: AverageValue, averageValue: "30"}}}]
+  behavior: {scaleUp: {policies: [{type: Percent, value: 100, periodSeconds: 15}]}}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: differential-bound}
+spec:
+  capacity: {storage: 10Gi}
+  accessModes: [ReadWriteMany]
+  claimRef: {namespace: shop, name: data}
+  volumeAttributesClassName: gold
+  csi:
+    driver: disk.example.com
+    volumeHandle: disk-2
+    nodePublishSecretRef: {namespace: shop, name: login}
+    controllerPublishSecretRef: {namespace: shop, name: login}
+    controllerExpandSecretRef: {namespace: shop, name: login}
+    nodeExpandSecretRef: {namespace: shop, name: login}
+    nodeStageSecretRef: {namespace: shop, name: login}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: differential-host}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /data}}
+---
+{apiVersion: v1, kind: ServiceAccount, metadata: {name: legacy}, secrets: [{name: token}]}
+---
+apiVersion: v1
+kind: Endpoints
+metadata: {name: starting}
+subsets: [{notReadyAddresses: [{ip: 10.0.0.2, targetRef: {kind: Pod, name: web}}], ports: [{port: 80}]}]
+---
+apiVersion: resource.k8s.io/v1
+kind: DeviceClass
+metadata: {name: differential-configured}
+spec: {config: [{opaque: {driver: a.io, parameters: {}}}]}
+---
+apiVersion: v1
+kind: Event
+metadata: {name: web.2}
+involvedObject: {kind: Deployment, name: web, namespace: differential-rules}
+eventTime: "2026-01-31T12:00:00.000000Z"
+reportingComponent: example.com/scaler
+reportingInstance: scaler-0
+action: Scale
+reason: Scaled
