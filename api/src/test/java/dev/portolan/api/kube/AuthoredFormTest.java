@@ -69,6 +69,7 @@ class AuthoredFormTest {
                 SPEC.replace(
                         "\"stdin\": false",
                         """
+                        "stdin": false,
                         "restartPolicy": "Never",
                         "restartPolicyRules": [{"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}]
                         """);
