@@ -1,5 +1,7 @@
 package dev.portolan.api.validation;
 
+import dev.portolan.model.workload.PodRequest;
+
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -155,19 +157,12 @@ final class ContainerChecks {
 
     /** Returns the most that a pod's containers request at one time. A limit is no request here. */
     private static BigDecimal requestedBy(Field spec, String resource) {
-        BigDecimal running = BigDecimal.ZERO;
-        BigDecimal peak = BigDecimal.ZERO;
-        for (String list : List.of("initContainers", "containers")) {
-            for (Field container : spec.get(list).items()) {
-                BigDecimal sum =
-                        running.add(container.get("resources.requests").key(resource).quantity());
-                peak = peak.max(sum);
-                if (list.equals("containers") || container.get("restartPolicy").is("Always")) {
-                    running = sum;
-                }
-            }
-        }
-        return peak;
+        return PodRequest.peak(
+                spec.value(),
+                container -> Field.quantityOf(container.at("/resources/requests").path(resource)),
+                BigDecimal.ZERO,
+                BigDecimal::add,
+                BigDecimal::max);
     }
 
     private static void amount(Field amount, String name) {

@@ -114,9 +114,13 @@ final class Field {
     }
 
     BigDecimal quantity() {
+        return quantityOf(value);
+    }
+
+    static BigDecimal quantityOf(JsonNode value) {
         // A stored object that bypassed validation can have any text here.
-        return Quantity.canonical(text(), Quantity.NANO_SCALE)
-                .map(_ -> Quantity.parse(text()))
+        return Quantity.canonical(value.asText(), Quantity.NANO_SCALE)
+                .map(_ -> Quantity.parse(value.asText()))
                 .orElse(BigDecimal.ZERO);
     }
 

@@ -16,7 +16,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Computes the effective resource requests of a pod spec, following Kubernetes' rules. */
@@ -30,6 +32,9 @@ public final class PodRequest {
     private static final int MAX_CONTAINERS = 256;
     private static final int MAX_RESOURCE_NAMES = 32;
 
+    /** In the order in which their containers start. */
+    private static final List<String> CONTAINER_LISTS = List.of("initContainers", "containers");
+
     private PodRequest() {}
 
     /**
@@ -42,25 +47,46 @@ public final class PodRequest {
      */
     public static ResourceVector of(JsonNode spec) {
         checkSize(spec);
-        ResourceVector running = ResourceVector.ZERO;
-        for (JsonNode container : spec.path("containers")) {
-            running = running.plus(requestOf(container));
-        }
-        ResourceVector sidecars = ResourceVector.ZERO;
-        ResourceVector initPeak = ResourceVector.ZERO;
-        for (JsonNode container : spec.path("initContainers")) {
-            ResourceVector request = requestOf(container);
-            initPeak = initPeak.max(sidecars.plus(request));
-            if (container.path("restartPolicy").asText().equals("Always")) {
-                sidecars = sidecars.plus(request);
-            }
-        }
+        ResourceVector containers =
+                peak(
+                        spec,
+                        PodRequest::requestOf,
+                        ResourceVector.ZERO,
+                        ResourceVector::plus,
+                        ResourceVector::max);
         ResourceVector total =
-                withPodLevel(running.plus(sidecars).max(initPeak), spec.path("resources"))
+                withPodLevel(containers, spec.path("resources"))
                         .plus(
                                 parseAmounts(
                                         "overhead", ObjectFields.stringMap(spec.path("overhead"))));
         return total.plus(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
+    }
+
+    /**
+     * Returns the most that a pod's containers request at one time (KEP-753): an init container
+     * runs beside the sidecars before it, and the containers run beside all sidecars.
+     *
+     * @param spec the pod's spec
+     * @param request reads the amount that one container requests
+     */
+    public static <A> A peak(
+            JsonNode spec,
+            Function<JsonNode, A> request,
+            A zero,
+            BinaryOperator<A> plus,
+            BinaryOperator<A> max) {
+        A running = zero;
+        A peak = zero;
+        for (String list : CONTAINER_LISTS) {
+            for (JsonNode container : spec.path(list)) {
+                A sum = plus.apply(running, request.apply(container));
+                peak = max.apply(peak, sum);
+                if (keepsRunning(list, container)) {
+                    running = sum;
+                }
+            }
+        }
+        return peak;
     }
 
     /**
@@ -73,7 +99,7 @@ public final class PodRequest {
         List<Integer> running = new ArrayList<>();
         int initPeak = 0;
         int sum = 0;
-        for (String list : List.of("initContainers", "containers")) {
+        for (String list : CONTAINER_LISTS) {
             for (JsonNode container : spec.path(list)) {
                 // The CPU manager leaves out a pod with pod-level resources.
                 if (!spec.path("resources").isEmpty() || !isGuaranteed(container)) {
@@ -84,8 +110,7 @@ public final class PodRequest {
                     continue;
                 }
                 int cpus = (int) Math.min(millicores / 1000, Integer.MAX_VALUE / MAX_CONTAINERS);
-                if (list.equals("containers")
-                        || container.path("restartPolicy").asText().equals("Always")) {
+                if (keepsRunning(list, container)) {
                     running.add(cpus);
                     sum += cpus;
                 } else {
@@ -94,6 +119,11 @@ public final class PodRequest {
             }
         }
         return initPeak > 0 ? List.of(Math.max(initPeak, sum)) : running;
+    }
+
+    private static boolean keepsRunning(String list, JsonNode container) {
+        return list.equals("containers")
+                || container.path("restartPolicy").asText().equals("Always");
     }
 
     private static boolean isGuaranteed(JsonNode container) {

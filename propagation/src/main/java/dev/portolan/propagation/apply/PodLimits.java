@@ -57,13 +57,14 @@ public record PodLimits(
 
     static PodLimits of(Placement placed, Optional<StoredObject> policy, boolean hasQuota) {
         Placement.Spec placement = placed.spec();
+        Optional<StoredObject> dividing =
+                policy.filter(found ->
+                        found.content()
+                                .text("spec", "replicas", "mode")
+                                .equals(ReplicaRule.Mode.Divide.name()));
         boolean isCapped =
                 !placed.status().quotaLimits().isEmpty()
-                        || policy.stream()
-                                .filter(found ->
-                                        found.content()
-                                                .text("spec", "replicas", "mode")
-                                                .equals(ReplicaRule.Mode.Divide.name()))
+                        || dividing.stream()
                                 .flatMap(found ->
                                         found
                                                 .content()
@@ -86,11 +87,7 @@ public record PodLimits(
                                                         placement::requestOf,
                                                         ResourceVector::max))),
                 placement.templateReplicas(),
-                policy.filter(found ->
-                                found.content()
-                                        .text("spec", "replicas", "mode")
-                                        .equals(ReplicaRule.Mode.Divide.name()))
-                        .isPresent(),
+                dividing.isPresent(),
                 isCapped
                         ? 0
                         : Math.max(
