@@ -225,8 +225,14 @@ public final class HaproxyConfig {
             hosts = List.copyOf(hosts);
         }
 
+        /**
+         * Linux marks a socket on one IPv6 address as {@code v6only}. Unless the configuration says
+         * so too, a reload replaces the socket, which resets the connections in its backlog.
+         */
         private String bind(Object ports) {
-            return hosts.stream().map(host -> host + ":" + ports).collect(Collectors.joining(","));
+            return hosts.stream()
+                    .map(host -> host + ":" + ports)
+                    .collect(Collectors.joining(",", "", " v6only"));
         }
     }
 

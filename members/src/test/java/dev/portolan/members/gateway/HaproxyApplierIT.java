@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.io.Closer;
@@ -50,10 +51,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 import javax.net.ssl.SNIServerName;
@@ -342,6 +347,35 @@ class HaproxyApplierIT {
         }
         await().untilAsserted(
                         () -> assertThat(callBeta(Optional.of(leaked), "web")).isEqualTo(REFUSED));
+    }
+
+    @Test
+    @Tag("long")
+    void noCallFailsWhileTheGatewaysReload() throws Exception {
+        Multiset<String> answers = ConcurrentHashMultiset.create();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> reloads =
+                    threads.submit(() -> {
+                        for (int round = 0; round < 60; round++) {
+                            for (Member member : List.of(alpha, beta)) {
+                                member.renew();
+                                member.apply();
+                            }
+                        }
+                        return null;
+                    });
+            Callable<Object> caller =
+                    () -> {
+                        while (!reloads.isDone()) {
+                            answers.addAll(alpha.calls(1));
+                        }
+                        return reloads.get();
+                    };
+            for (Future<?> ended : threads.invokeAll(Collections.nCopies(2, caller))) {
+                ended.get();
+            }
+        }
+        assertThat(answers.elementSet()).containsOnly("beta");
     }
 
     private static TlsIdentity issue(Authority authority, String name) {
