@@ -49,6 +49,8 @@ class GatewayIT {
               containers:
                 - name: main
                   image: busybox:1
+                  # Without a request, the pod gets no CPU for seconds while all gateways of the lab reload.
+                  resources: {requests: {cpu: 100m}}
                   command: [sh, -c, "echo %2$s >/tmp/index.html; echo %1$s >/tmp/name; httpd -h /tmp -p 8080; exec nc -ll -p 7000 -e cat"]
             ---
             """;
